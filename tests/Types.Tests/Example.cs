@@ -92,7 +92,7 @@ internal sealed partial record Example(string Case, string Declarations, string 
         ),
         new(
             "ChargesForIgnoredField",
-            "public sealed class W { public int Cents { get; set; } = 100; public int Charge() => Cents -= 10; } public sealed record M(W Wallet) { [JsonIgnore] public int Left { get; } = Wallet.Charge(); }",
+            "public sealed class W { public int Cents { get; set; } = 100; public int Charge() => Cents -= 10; } public sealed record M(W Wallet) { [JsonIgnore] public int[] Left { get; } = [Wallet.Charge()]; }",
             "new M(new())"
         )
         {
@@ -107,6 +107,53 @@ internal sealed partial record Example(string Case, string Declarations, string 
             "ChecksBesideList",
             "public sealed record M(int Count, List<int> All) { public int Count { get; init; } = Count > 0 ? Count : throw new ArgumentException(nameof(Count)); public int More { get; init; } }",
             "new M(1, [2]) with { Count = 0 }"
+        )
+        {
+            Refusal = "Count",
+        },
+        new(
+            "ChecksBesideMember",
+            "public sealed record M(int Count) { public int Count { get; init; } = Count > 0 ? Count : throw new ArgumentException(nameof(Count)); public int More { get; init; } = 7; }",
+            "new M(1) with { Count = 0 }"
+        )
+        {
+            Refusal = "Count",
+        },
+        new(
+            "ChecksItsList",
+            "public sealed class M { public M(List<int> all) => All = all is [] ? throw new ArgumentException(\"no items\") : all; public List<int> All { get; } public M Empty() { All.Clear(); return this; } }",
+            "new M([1]).Empty()"
+        )
+        {
+            Refusal = "no items",
+        },
+        new(
+            "ChecksAReference",
+            "public sealed class W { public int N { get; set; } } public sealed class M { public M(List<W> all, W main) { All = all; Main = all.Contains(main) ? main : throw new ArgumentException(\"no item\"); }"
+                + "public List<W> All { get; } public W Main { get; } public static M Of(W one) => new([one], one); }",
+            "M.Of(new())"
+        )
+        {
+            Refusal = "no item",
+        },
+        new(
+            "RecordThatCharges",
+            "public sealed class W { public int Cents { get; set; } = 100; public int Charge() => Cents -= 10; } public sealed record M(W Wallet) { public int Fee { get; } = Wallet.Charge(); }",
+            "new M(new())"
+        ),
+        new(
+            "CountsItsList",
+            "public readonly struct P { [JsonConstructor] public P(int a) { A = a; Twice = 2 * a; } public int A { get; } [JsonIgnore] public int Twice { get; } }"
+                + "public sealed record M(List<int> All, P One) { [JsonIgnore] public int Count { get; } = All.Count + 1; public override string ToString() => $\"{Count} {One.Twice}\"; }",
+            "new M([1], new(3))"
+        )
+        {
+            Shown = "2 6",
+        },
+        new(
+            "OmittedAndReplaced",
+            "public sealed record M(string? Note) { [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] public string? Note { get; init; } = Note ?? \"none\"; }",
+            "new M(\"a\") with { Note = null }"
         ),
         new(
             "ChecksAndRemedy",
@@ -334,6 +381,31 @@ internal sealed partial record Example(string Case, string Declarations, string 
         {
             Refusal = "._hash may be its hash code",
         },
+        new("UnionOfNumbers", "public union U(int, long); public sealed record M(U One);", "new M(new(5))")
+        {
+            Refusal = "wrap Int32 in a record",
+        },
+        new("UnionOfTexts", "public union U(Guid, string); public sealed record M(U One);", "new M(new(\"a\"))")
+        {
+            Refusal = "wrap Guid in a record",
+        },
+        new("UnionWithNaN", "public union U(string, double); public sealed record M(U One);", "new M(new(double.NaN))")
+        {
+            Refusal = "wrap the case Double in a record",
+        },
+        new(
+            "UnionWithComparer",
+            "public union U(HashSet<string>, int); public sealed record M(U One);",
+            "new M(new(new HashSet<string>(StringComparer.OrdinalIgnoreCase)))"
+        )
+        {
+            Refusal = "wrap the case HashSet<String> in a record",
+        },
+        new(
+            "UnionWithRemedies",
+            "public sealed record W(int N, Guid G, double D, HashSet<string> Tags); public union U(W, long, string); public sealed record M(U A, U B, U C);",
+            "new M(new(new W(5, Guid.Empty, double.NaN, new(StringComparer.OrdinalIgnoreCase))), new(5L), new(\"a\"))"
+        ),
         new(
             "UnionOfHierarchy",
             "public closed record B; public sealed record A(int X) : B; public union U(B, string, List<int>); public sealed record M(U One, U Two, U? Three);",
@@ -355,6 +427,39 @@ internal sealed partial record Example(string Case, string Declarations, string 
         )
         {
             Shown = "M { A = 3, B = 7, C = System.Int32[] }",
+        },
+        new(
+            "GainsArgumentWithFallback",
+            "public sealed record M(int A‹¦, string? B = null›) { ‹¦public string B { get; } = B ?? \"none\";› }",
+            "new M(3)"
+        )
+        {
+            Shown = "M { A = 3, B = none }",
+        },
+        new(
+            "StructGainsArgumentWithFallback",
+            "public readonly record struct M(int A‹¦, string? B = null›) { ‹¦public string B { get; } = B ?? \"none\";› }",
+            "new M(3)"
+        )
+        {
+            Shown = "M { A = 3, B = none }",
+        },
+        new("GainsArgumentWithoutDefault", "public sealed record M(int A‹¦, string Note›);", "new M(3‹¦, \"\"›)") { Refusal = "Note" },
+        new(
+            "GainsRequiredMember",
+            "public sealed class M { public int A { get; init; } ‹¦public required string Note { get; init; }› }",
+            "new M { A = 3 ‹¦, Note = \"\"› }"
+        )
+        {
+            Refusal = "Note",
+        },
+        new(
+            "GainsMemberBesideLargeCharge",
+            "public sealed class W { public int Cents { get; set; } = 100; } public sealed record M(List<W> All) { public int Left { get; } = All[^1].Cents -= 10; ‹¦public int B { get; } = 7; public override string ToString() => $\"{All[^1].Cents} {Left} {B}\";› }",
+            "new M([.. Enumerable.Range(0, 1_001).Select(_ => new W())])"
+        )
+        {
+            Shown = "90 90 7",
         },
         new(
             "RecordGainsInitializer",
@@ -500,7 +605,7 @@ internal sealed partial record Example(string Case, string Declarations, string 
             {{Edit().Replace(Declarations, isLater ? "${new}" : "${old}")}}
             public static class {{Case}}
             {
-                public static M Make(int n, string s) => {{Make}};
+                public static M Make(int n, string s) => {{Edit().Replace(Make, isLater ? "${new}" : "${old}")}};
                 public static (string, Func<object?>)[] Probe(M v, int n, string s) => [{{(
                 Shown is null ? "" : "(\"text\", () => v.ToString())"
             )}}];

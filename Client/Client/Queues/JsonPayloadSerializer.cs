@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Wetware.Client.Serialization;
 using Wetware.Client.Serialization.Messages;
+using Wetware.Client.Serialization.Released;
 
 namespace Wetware.Client;
 
@@ -58,8 +59,8 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
             var value = Whole switch
             {
                 null => JsonSerializer.Deserialize(MessageEnums.WithoutLine(payload), type),
-                _ when Use == JsonUse.Message => Whole.Read<T>(Whole.Enums.TranslateMessage(payload, headers), Log, Renames),
-                _ => Whole.Read<T>(Whole.Enums.TranslateCall(payload), Log, Renames),
+                _ when Use == JsonUse.Message => ReadWhole(Whole.Enums.TranslateMessage(payload, headers)),
+                _ => ReadWhole(Whole.Enums.TranslateCall(payload)),
             };
             return Use == JsonUse.Reply ? value! : value ?? throw new FormatException("the payload is the JSON value null");
         }
@@ -67,6 +68,24 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
         {
             // System.Text.Json throws NotSupportedException for an abstract type without its discriminator. That is a bad payload too.
             throw new FormatException(failure.Message, failure);
+        }
+    }
+
+    private T? ReadWhole(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            return Whole!.Read<T>(json, Log, Renames);
+        }
+        catch (JsonException) when (Use != JsonUse.Request && !Whole!.Shape.IsLevel10)
+        {
+            // A message or a reply may have been stored by release 0.9. A command has the level of its log entry.
+            if (Level10Constants.Repair(json.ToArray(), Whole.Level10Shape) is not { } repaired)
+            {
+                throw;
+            }
+
+            return Whole.Read<T>(repaired, Log, Renames);
         }
     }
 

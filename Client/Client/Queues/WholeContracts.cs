@@ -51,5 +51,6 @@ internal sealed class WholeContracts
 
     public Level9Messages Level9 => field ??= new(Level10Shapes, _validated);
 
-    public MessageJson NewMessages(Type type, bool isLevel10) => isLevel10 ? new(_level10, _level10, type) : new(_writing, _reading, type);
+    public MessageJson NewMessages(Type type, bool isLevel10) =>
+        isLevel10 ? new(_level10, _level10, Level10Shapes, type) : new(_writing, _reading, Level10Shapes, type);
 }

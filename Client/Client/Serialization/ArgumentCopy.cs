@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -7,12 +8,13 @@ using System.Text.Json.Nodes;
 namespace Wetware.Client.Serialization;
 
 /// <summary>Copies the parts of some arguments that a constructor could change, as <c>lines.Add(fee)</c> or <c>wallet.Charge()</c> do.</summary>
+/// <param name="keepsIdentity">Whether two references to an object get one copy. In a message, they get two.</param>
 [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "It copies only with dynamic code.")]
-internal sealed class ArgumentCopy(int valuesMax)
+[UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "It copies only with dynamic code.")]
+[UnconditionalSuppressMessage("Trimming", "IL2060", Justification = "It copies only with dynamic code.")]
+internal sealed class ArgumentCopy(bool keepsIdentity)
 {
-    private int _valuesLeft = valuesMax;
-
-    private Dictionary<object, object> Copies => field ??= [with(ReferenceEqualityComparer.Instance)];
+    private readonly Dictionary<object, object>? _copies = keepsIdentity ? [with(ReferenceEqualityComparer.Instance)] : null;
 
     /// <summary>Whether a value can change, apart from its parts. Native AOT hides the fields that would tell.</summary>
     public static bool IsMutable(Shape shape) =>
@@ -45,14 +47,27 @@ internal sealed class ArgumentCopy(int valuesMax)
                 || (one.HasItems && (one.Type.IsArray || one.Type.Namespace == "System.Collections.Generic"))
             );
 
-    /// <exception cref="NotSupportedException">It has too many values, or a query, which may not be enumerated twice.</exception>
-    public object? Of(Shape declared, object? value)
+    /// <summary>Returns what copies an argument of a message; null if that needs no copy.</summary>
+    public static Func<object?, object?>? CopierOf(Shape type)
     {
-        if (--_valuesLeft < 0)
+        if (!type.CanChange)
         {
-            throw new NotSupportedException("the arguments are too large to be copied");
+            return null;
         }
 
+        if (Declarations.Is(type.Type, typeof(List<>)) && !type.Item.CanChange)
+        {
+            var method = typeof(ArgumentCopy).GetMethod(nameof(CopyList), BindingFlags.NonPublic | BindingFlags.Static)!;
+            return method.MakeGenericMethod(type.Type.GenericTypeArguments).CreateDelegate<Func<object?, object?>>();
+        }
+
+        var copy = new ArgumentCopy(keepsIdentity: false);
+        return value => copy.Of(type, value);
+    }
+
+    /// <exception cref="NotSupportedException">It has a query, which may not be enumerated twice.</exception>
+    public object? Of(Shape declared, object? value)
+    {
         if (value is null || !declared.CanChange)
         {
             return value;
@@ -69,10 +84,11 @@ internal sealed class ArgumentCopy(int valuesMax)
             return JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(value, declared.Info!), declared.Info!);
         }
 
-        if (!Copies.TryGetValue(value, out var copy))
+        if (_copies?.GetValueOrDefault(value) is not { } copy)
         {
-            copy = Copies[value] = Declarations.Blank(value.GetType());
-            foreach (var field in Declarations.FieldsOf(value.GetType()))
+            copy = Declarations.Blank(value.GetType());
+            _copies?.Add(value, copy);
+            foreach (var field in declared.Of(value.GetType()).Fields)
             {
                 field.SetValue(copy, Of(declared.Of(field.FieldType), field.GetValue(value)));
             }
@@ -81,8 +97,28 @@ internal sealed class ArgumentCopy(int valuesMax)
         return copy;
     }
 
+    private static List<T>? CopyList<T>(object? list) => list is List<T> all ? all[..] : null;
+
     private object OfItems(Shape declared, object items)
     {
+        if (items is IList list && (items is Array || Declarations.Is(items.GetType(), typeof(List<>))))
+        {
+            var copy = items is Array array ? (IList)array.Clone() : (IList)Activator.CreateInstance(items.GetType())!;
+            for (var i = 0; i < list.Count; i++)
+            {
+                if (items is not Array)
+                {
+                    copy.Add(Of(declared.Item, list[i]));
+                }
+                else if (declared.Item.CanChange)
+                {
+                    copy[i] = Of(declared.Item, list[i]);
+                }
+            }
+
+            return copy;
+        }
+
         if (Items.IsQuery(items))
         {
             throw new NotSupportedException("a query cannot be copied");

@@ -17,7 +17,6 @@ internal class Behavior(Shape shape)
 {
     private readonly ConcurrentDictionary<string, InitialItems> _collections = new(StringComparer.Ordinal);
     private object? _sample;
-    private StrongBox<bool>? _choosesComparers;
 
     /// <summary>Makes an object with its initial values and without a constructor; null if that is not possible.</summary>
     public virtual Func<object>? Initialize => null;
@@ -46,9 +45,9 @@ internal class Behavior(Shape shape)
     private object? SecondSample => field ??= CreateEmpty();
 
     /// <summary>Runs the constructor with the members of an object. The first result serves as the sample.</summary>
-    public object Remake(object owner)
+    public object Remake(object owner, bool keepsIdentity = true)
     {
-        var made = shape.Construction.Remake(owner);
+        var made = shape.Construction.Remake(owner, keepsIdentity);
         _sample ??= made;
         return made;
     }
@@ -78,9 +77,6 @@ internal class Behavior(Shape shape)
         return isOpen ? found : _collections.GetOrAdd(member.Name, found);
     }
 
-    /// <summary>Whether the constructor gives a set a comparer, or replaces one that it gets. The first object that it accepts decides.</summary>
-    public bool ChoosesComparers(object owner) => (_choosesComparers ?? FindComparers(owner))?.Value ?? true;
-
     /// <summary>Returns the initial value if a second object would start with an equal one; otherwise null.</summary>
     public object? ConstantOf(Member member, Func<object?, object?, bool> areEqual) =>
         (shape.Construction.CreateEmpty is null ? DeclaredInitialOf(member) : InitialOf(member)) is { } value
@@ -95,13 +91,22 @@ internal class Behavior(Shape shape)
     public virtual bool HasInitial(Member member, object? owner = null)
     {
         var construction = shape.Construction;
-        if (construction.CreateEmpty is not null || construction.IsBlankStruct || construction.ParameterOf(member) is not null)
+        if (construction.CreateEmpty is not null || construction.IsBlankStruct)
         {
             return IsSet(InitialOf(member));
         }
 
-        return owner is null
-            || (construction.CanRemake && (Declarations.Try(() => Remake(owner)) is not { } made || IsSet(ValueOf(member, made))));
+        if (construction.ParameterOf(member) is null)
+        {
+            return owner is null || IsMade(owner);
+        }
+
+        // Note = note ?? "none" gives a value too.
+        return IsSet(InitialOf(member)) || (owner is not null && IsMade(owner));
+
+        bool IsMade(object like) =>
+            construction is { CanRemake: true, IsPlain: false }
+            && (Declarations.Try(() => Remake(like)) is not { } made || IsSet(ValueOf(member, made)));
 
         bool IsSet(object? value) => value is not null && !value.Equals(Declarations.DefaultOf(member.Type));
     }
@@ -165,21 +170,6 @@ internal class Behavior(Shape shape)
 
     private static object? ValueOf(Member member, object? sample) =>
         sample is null ? null : Declarations.Try(() => member.GetStored(sample));
-
-    private StrongBox<bool>? FindComparers(object owner) =>
-        _choosesComparers = Declarations.Try(() =>
-        {
-            var sets = Array.FindAll(shape.Sent, one => Comparers.MayHave(shape.Of(one.StoredType)));
-            var arguments = sets is [] ? [] : shape.Construction.ArgumentsOf(owner);
-            var made = sets is [] ? owner : shape.Construction.Make(arguments);
-            return new StrongBox<bool>(
-                Array.Exists(sets, one =>
-                    shape.Construction.ParameterOf(one) is { } parameter
-                        ? !ReferenceEquals(one.GetStored(made), arguments[parameter.Position])
-                        : Comparers.Of(shape, one.GetStored(made)) is not null
-                )
-            );
-        });
 
     private object? CreateEmpty() => shape.Construction.CreateEmpty is { } create ? Declarations.Try(create) : null;
 

@@ -44,6 +44,28 @@ internal sealed class Cases
                 && Array.TrueForAll(Parts, static one => !Takes(one.Shape, JsonTokenType.StartObject) || one.Shape.SkipsUnknownMembers)
             : (_holder.Info!.UnmappedMemberHandling ?? _holder.Info.Options.UnmappedMemberHandling) == JsonUnmappedMemberHandling.Skip;
 
+    /// <summary>Returns some cases whose JSON starts alike, and which no classifier tells apart; none if there are no such cases.</summary>
+    public Shape[] FindAlike()
+    {
+        var cases = Union is null && _holder.Info?.TypeClassifier is null ? Parts.Select(static one => one.Shape) : [];
+        return
+        [
+            .. cases.GroupBy(StartOf).FirstOrDefault(static same => same.Key is '{' or '[' or '0' or '"' && same.Skip(1).Any())
+                ?? Enumerable.Empty<Shape>(),
+        ];
+
+        static char? StartOf(Shape type) =>
+            type switch
+            {
+                _ when Takes(type, JsonTokenType.StartObject) => '{',
+                _ when Takes(type, JsonTokenType.StartArray) => '[',
+                { Kind: ShapeKind.Leaf, HasConverter: false } => type.TextOf(
+                    type.Type == typeof(string) ? "" : Declarations.DefaultOf(type.Type)
+                )?[0],
+                _ => null,
+            };
+    }
+
     /// <summary>Returns the type whose JSON starts at a reader. That is the holder itself, unless one of its parts is in its place.</summary>
     public Shape Find(Utf8JsonReader reader)
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
 
 namespace Wetware.Client.Serialization;
 
@@ -8,11 +9,12 @@ namespace Wetware.Client.Serialization;
 /// <remarks>
 /// It is the one that System.Text.Json calls, or else one without parameters, or else the longest whose parameters have the names of stored
 /// members. The last two can be private. It may change an argument, as <c>lines.Add(fee)</c> does. So it never gets the mutable objects of
-/// a value that is written, and a reader either does without it (<see cref="IsSkipped"/>) or is checked (<see cref="IsInDoubt"/>).
+/// a value that is written, and a reader either gives it copies (<see cref="GetsCopies"/>) or is checked (<see cref="IsInDoubt"/>).
 /// </remarks>
 internal sealed class Construction
 {
     private readonly Shape _shape;
+    private readonly Shape?[] _types;
     private readonly bool _copies;
 
     public Construction(Shape shape)
@@ -29,6 +31,7 @@ internal sealed class Construction
         IsChosen = chosen is not null && Constructor is not null;
         IsBlankStruct = shape.Type.IsValueType && !IsChosen && (constructor is null || Constructor is not null);
         Arguments = Array.ConvertAll(Parameters, parameter => IsChosen ? FindChosen(parameter) : Bind(parameter));
+        _types = Array.ConvertAll(Arguments, one => one is null ? null : shape.Of(one.Type));
         Defaults = Array.ConvertAll(Parameters, Declarations.DefaultOf);
         if (Constructor is null && !IsBlankStruct)
         {
@@ -36,18 +39,24 @@ internal sealed class Construction
                 ?? (constructor is null ? null : () => constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [], null));
         }
 
-        var isFSharp = IsChosen && IsFSharpRecord(shape.Type);
-        IsPositional = isFSharp || (IsChosen && FindPositional());
-        var types = Arguments.OfType<Member>().Select(one => shape.Of(one.Type)).ToList();
+        IsPositional = IsChosen && (IsFSharpRecord(shape.Type) || FindPositional());
+        IsPlain = Constructor is not null && FindPlain();
+        Computed = FindComputed();
+        if (IsPlain)
+        {
+            return;
+        }
+
+        var types = _types.OfType<Shape>().ToList();
         if (shape.IsLevel10)
         {
             IsInDoubt = !IsPositional && !IsBlankStruct && types.Exists(static one => one.Kind != ShapeKind.Leaf);
         }
-        else if (!isFSharp && types.Exists(one => one.CanChange || (!IsPositional && Comparers.MayHave(one))))
+        else if (types.Exists(one => one.CanChange || (!IsPositional && Comparers.MayHave(one))))
         {
             _copies = types.TrueForAll(ArgumentCopy.CanCopy);
-            IsSkipped = _copies && (IsBlankStruct || AddsNothing());
-            IsInDoubt = !IsSkipped && !IsBlankStruct;
+            GetsCopies = _copies && (IsBlankStruct || LeavesNoReference());
+            IsInDoubt = !GetsCopies && !IsBlankStruct;
         }
     }
 
@@ -77,8 +86,14 @@ internal sealed class Construction
     /// <summary>Whether the constructor is the primary one of a record, and so has no body.</summary>
     public bool IsPositional { get; }
 
-    /// <summary>Whether it takes mutable objects, and has nothing to add to a whole message. Where a message needs it, it gets copies.</summary>
-    public bool IsSkipped { get; }
+    /// <summary>Whether it only assigns its arguments, so that neither a reader nor a writer needs it.</summary>
+    public bool IsPlain { get; }
+
+    /// <summary>The fields that a message lacks. Null unless an object can take them from another that has got the same arguments.</summary>
+    public FieldInfo[]? Computed { get; }
+
+    /// <summary>Whether it takes mutable objects, and copies of them serve as well.</summary>
+    public bool GetsCopies { get; }
 
     /// <summary>Whether it must get the mutable objects that were read, so that only a copy of a message shows if it changes them.</summary>
     public bool IsInDoubt { get; }
@@ -86,31 +101,40 @@ internal sealed class Construction
     /// <summary>Whether <see cref="Remake"/> leaves its object as it is.</summary>
     public bool CanRemake => Constructor is not null && !IsBlankStruct && (!IsInDoubt || (IsPositional && _copies));
 
-    /// <summary>Runs the constructor with the fields of an object, and tells whether it assigns just those. Null if that needs reflection.</summary>
-    public Predicate<object>? KeepsArguments =>
-        field ??=
-            Constructor is not null && Array.TrueForAll(Parameters, one => Arguments[one.Position]?.Field?.FieldType == one.ParameterType)
-                ? Emitted.KeepsArguments(Constructor, Array.ConvertAll(Arguments, static one => one!.Field!))
-                : null;
+    /// <summary>Whether each argument is a field of its parameter's type, as <see cref="Emitted.KeepsArguments"/> needs.</summary>
+    public bool TakesFields =>
+        RuntimeFeature.IsDynamicCodeSupported
+        && Array.TrueForAll(Parameters, one => Arguments[one.Position]?.Field?.FieldType == one.ParameterType);
 
-    /// <summary>Runs the constructor with the members of an object, and returns the new one.</summary>
-    public object Remake(object owner) => Make(ArgumentsOf(owner));
+    private ConstructorInvoker Invoker => field ??= ConstructorInvoker.Create(Constructor!);
 
-    public object Make(object?[] arguments) => Constructor!.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null);
+    public object Make(object?[] arguments) => Invoker.Invoke(arguments.AsSpan());
 
-    /// <summary>The members of an object, with copies of the mutable ones.</summary>
-    public object?[] ArgumentsOf(object owner) =>
-        Copy(Array.ConvertAll(Parameters, one => Arguments[one.Position] is { } member ? member.Get(owner) : Defaults[one.Position]));
-
-    public object?[] Copy(ReadOnlySpan<object?> arguments, int valuesMax = int.MaxValue)
+    /// <summary>Runs the constructor with the members of an object, or with copies of them, and returns the new one.</summary>
+    public object Remake(object owner, bool keepsIdentity)
     {
-        var (all, copy) = (arguments.ToArray(), new ArgumentCopy(valuesMax));
-        for (var i = 0; _copies && i < all.Length; i++)
+        var arguments = new object?[Arguments.Length];
+        for (var i = 0; i < arguments.Length; i++)
         {
-            all[i] = Arguments[i] is { } member ? copy.Of(_shape.Of(member.Type), all[i]) : all[i];
+            arguments[i] = Arguments[i] is { } member ? member.Get(owner) : Defaults[i];
         }
 
-        return all;
+        return Make(Copy(arguments, keepsIdentity));
+    }
+
+    /// <summary>Replaces the mutable arguments with copies.</summary>
+    public object?[] Copy(object?[] arguments, bool keepsIdentity)
+    {
+        var copy = new ArgumentCopy(keepsIdentity);
+        for (var i = 0; _copies && i < arguments.Length; i++)
+        {
+            if (_types[i] is { } type)
+            {
+                arguments[i] = copy.Of(type, arguments[i]);
+            }
+        }
+
+        return arguments;
     }
 
     public ParameterInfo? ParameterOf(Member member) =>
@@ -125,10 +149,59 @@ internal sealed class Construction
             );
     }
 
-    /// <summary>Whether JSON can fill each field. A body may choose any comparer; those of a record's initializers show in a sample.</summary>
-    private bool AddsNothing() =>
+    /// <summary><c>Rename(name)</c> has the size of an assignment, but needs a body, and cannot set a read-only field.</summary>
+    private bool FindPlain() =>
+        !_shape.Type.IsAssignableTo(typeof(IJsonOnDeserializing))
+        && Array.TrueForAll(Arguments, one =>
+            one?.Field is { } field && (field.IsInitOnly || (IsPositional && field.DeclaringType == _shape.Type))
+        )
+        && Array.TrueForAll(_shape.Members, static one => one.Role != MemberRole.Filled && (one.IsAutomatic || one.Setter is null))
+        && HasOnlyAssignments(_shape.Type);
+
+    /// <summary>
+    /// Whether a type and each of its bases has one constructor, with the size of its assignments and no room for a check or an
+    /// initializer. Native AOT does not tell that size.
+    /// </summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "A constructor without a known size is run.")]
+    private bool HasOnlyAssignments(Type type)
+    {
+        // An instruction with "this" and a member takes 6 bytes, and an argument 1 or 2. The end takes 1, or 2 in a debug build.
+        const int MemberBytes = 6;
+        if (!Declarations.IsOfApplication(type))
+        {
+            return type == typeof(object) || type == typeof(ValueType);
+        }
+
+        if (!RuntimeFeature.IsDynamicCodeSupported || Declarations.OwnConstructorsOf(type) is not [var only])
+        {
+            return false;
+        }
+
+        var count = only.GetParameters().Length;
+        var members = Math.Min(count, Arguments.Count(one => one!.Field!.DeclaringType == type)) + (type.IsValueType ? 0 : 1);
+        var bytes = (members * MemberBytes) + count + Math.Max(0, count - 3) + 1;
+        return only.GetMethodBody()?.GetILAsByteArray()?.Length - bytes is 0 or 1 && HasOnlyAssignments(type.BaseType!);
+    }
+
+    /// <summary>A single value refers to nothing, and the initializer of a record cannot refer to its object.</summary>
+    private FieldInfo[]? FindComputed()
+    {
+        FieldInfo[] fields = [.. _shape.Fields.Except(_shape.Sent.Select(static one => one.Field!))];
+        var isSeparate = IsPositional && !Array.Exists(_types, static one => one is { CanChange: true });
+        var canTake = Array.TrueForAll(fields, field =>
+            !Array.Exists(_shape.Members, one => one.Field == field && one.Property is not null)
+            && (
+                (isSeparate && field.DeclaringType == _shape.Type)
+                || _shape.Of(field.FieldType) is { Kind: ShapeKind.Leaf, HasConverter: false, CanChange: false }
+            )
+        );
+        return canTake ? fields : null;
+    }
+
+    /// <summary>Whether no field keeps a part of a copy. A body may choose any comparer; those of a record's initializers show in a sample.</summary>
+    private bool LeavesNoReference() =>
         _shape.ExtensionData is null
-        && !_shape.HasFieldsBeside(_shape.Sent)
+        && Computed is not null
         && Array.TrueForAll(_shape.Sent, one =>
             one is { IsOneWay: false, Field: not null }
             && (one.IsAutomatic || one.Role == MemberRole.Backed)

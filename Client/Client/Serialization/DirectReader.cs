@@ -5,8 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Wetware.Client.Serialization;
 
 /// <summary>
-/// The fast way to the result of an <see cref="ObjectReader"/>, for a type whose constructor has nothing to add to its JSON. The values go
-/// straight into a blank object.
+/// The fast way to the result of an <see cref="ObjectReader"/>, for a type of auto-properties. The values go
+/// straight into a blank object, and a constructor that is not plain runs on another.
 /// </summary>
 internal static class DirectReader
 {
@@ -17,30 +17,14 @@ internal static class DirectReader
 
     /// <summary>Whether a message of a type can be read directly and checked afterwards.</summary>
     public static bool CanCheck(JsonTypeInfo type, Shape shape) =>
-        shape.Construction is { IsChosen: true, IsInDoubt: false, KeepsArguments: not null }
+        shape.Construction is { IsChosen: true, IsPlain: false, IsInDoubt: false, TakesFields: true, Computed: not null }
         && type.OnDeserializing is null
         && !shape.Type.IsAssignableTo(typeof(IJsonOnDeserialized))
         && shape.ExtensionData is null
-        && !shape.HasFieldsBeside(shape.Sent)
         && Array.TrueForAll(shape.Sent, one =>
             one is { IsOneWay: false, Field: not null }
             && (one.IsAutomatic || one.Setter is null)
             && (shape.Construction.ParameterOf(one) is not null || !(one.IsOmittedIfEmpty || Items.MayBeObserved(shape.Of(one.StoredType))))
-        );
-
-    /// <summary>
-    /// Whether a message is whole without an argument: its writer leaves it out if it is empty, or a record has a default that its member
-    /// can hold. That of <c>string? Note = null</c> is none if the record declares <c>string Note { get; } = Note ?? ""</c>.
-    /// </summary>
-    public static bool MayLack(Shape shape, Member member) =>
-        shape.Construction.ParameterOf(member) is { } parameter
-        && (
-            member.IsOmittedIfEmpty
-            || (
-                shape.Construction.IsPositional
-                && parameter.HasDefaultValue
-                && (parameter.DefaultValue is not null || member.Property!.IsGetNullable)
-            )
         );
 
     /// <summary>Lets the objects of a contract start with the defaults of some arguments.</summary>
@@ -63,16 +47,15 @@ internal static class DirectReader
     /// </summary>
     public static void AddChecks(JsonTypeInfo type, Shape shape)
     {
-        var isSkipped = shape.Construction.IsSkipped;
-        var further = Array.FindAll(shape.Sent, one => shape.Construction.ParameterOf(one) is null);
-        var required = isSkipped ? Array.FindAll(shape.Sent, one => !MayLack(shape, one)) : further;
-        foreach (var property in type.Properties.Where(one => Array.Exists(required, member => member.Name == one.Name)))
+        var construction = shape.Construction;
+        var further = Array.FindAll(shape.Sent, one => construction.ParameterOf(one) is null);
+        foreach (var property in type.Properties.Where(one => Array.Exists(further, member => member.Name == one.Name)))
         {
             property.IsRequired = true;
         }
 
-        var keepsArguments = isSkipped ? owner => !shape.Behavior.ChoosesComparers(owner) : shape.Construction.KeepsArguments!;
-        var sets = Array.FindAll(further, one => Comparers.CanHave(shape.Of(one.StoredType)));
+        var keepsArguments = Emitted.KeepsArguments(shape, construction.Computed!);
+        var sets = Array.FindAll(further, one => Comparers.MayHave(shape.Of(one.StoredType)));
         type.OnDeserialized = Check + type.OnDeserialized;
 
         void Check(object owner)
@@ -81,7 +64,13 @@ internal static class DirectReader
             foreach (var member in sets)
             {
                 var (items, comparer) = shape.Behavior.InitialItemsOf(member, owner);
-                isRight &= comparer is null && (items is null || items.GetType() == member.Field!.GetValue(owner)?.GetType());
+                isRight &=
+                    comparer is null
+                    && (
+                        items is null
+                        || items.GetType() == member.Field!.GetValue(owner)?.GetType()
+                        || !Comparers.CanHave(shape.Of(member.StoredType))
+                    );
             }
 
             if (!isRight)

@@ -5,10 +5,11 @@ using System.Runtime.CompilerServices;
 
 namespace Wetware.Client.Serialization;
 
-/// <summary>The two steps that each plain record takes, as generated methods. Reflection would make it slower than a plain contract.</summary>
+/// <summary>Two steps of each read or write, as generated methods. Reflection would make them slower than System.Text.Json.</summary>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = OnTheJit)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = OnTheJit)]
 [UnconditionalSuppressMessage("Trimming", "IL2076", Justification = OnTheJit)]
+[UnconditionalSuppressMessage("AOT", "IL3050", Justification = OnTheJit)]
 internal static class Emitted
 {
     private const string OnTheJit = "It runs only with dynamic code.";
@@ -50,21 +51,19 @@ internal static class Emitted
     }
 
     /// <summary>
-    /// Returns <c>old =&gt; new T(old.A, old.B) is var made &amp;&amp; made.A == old.A &amp;&amp; made.B == old.B</c>, in which objects are compared by
-    /// reference. Returns null without dynamic code.
+    /// Returns <c>old =&gt; new T(old.A, Copy(old.B)) is var made &amp;&amp; made.A == old.A</c>, which also gives the old object some fields of the
+    /// new one. A copy is compared by reference too, if it is null or can have a comparer.
     /// </summary>
-    public static Predicate<object>? KeepsArguments(ConstructorInfo constructor, FieldInfo[] fields)
+    public static Predicate<object> KeepsArguments(Shape shape, FieldInfo[] taken)
     {
-        if (!RuntimeFeature.IsDynamicCodeSupported)
-        {
-            return null;
-        }
-
+        var constructor = shape.Construction.Constructor!;
+        var fields = Array.ConvertAll(shape.Construction.Arguments, static one => one!.Field!);
+        var copiers = Array.ConvertAll(fields, field => ArgumentCopy.CopierOf(shape.Of(field.FieldType)));
         var type = constructor.DeclaringType!;
         var method = new DynamicMethod(
             nameof(KeepsArguments),
             typeof(bool),
-            [typeof(object), typeof(object)],
+            [copiers.GetType(), typeof(object)],
             type.Module,
             skipVisibility: true
         );
@@ -73,23 +72,59 @@ internal static class Emitted
         code.Emit(OpCodes.Ldarg_1);
         code.Emit(OpCodes.Unbox_Any, type);
         code.Emit(OpCodes.Stloc, old);
-        Array.ForEach(fields, field => Load(old, field));
+        var arguments = Array.ConvertAll(fields, field => code.DeclareLocal(field.FieldType));
+        foreach (var (i, field) in fields.Index())
+        {
+            if (copiers[i] is { } copier)
+            {
+                code.Emit(OpCodes.Ldarg_0);
+                code.Emit(OpCodes.Ldc_I4, i);
+                code.Emit(OpCodes.Ldelem_Ref);
+                Load(old, field);
+                code.Emit(OpCodes.Box, field.FieldType);
+                code.Emit(OpCodes.Callvirt, copier.GetType().GetMethod(nameof(copier.Invoke))!);
+                code.Emit(OpCodes.Unbox_Any, field.FieldType);
+            }
+            else
+            {
+                Load(old, field);
+            }
+
+            code.Emit(OpCodes.Dup);
+            code.Emit(OpCodes.Stloc, arguments[i]);
+        }
+
         code.Emit(OpCodes.Newobj, constructor);
         code.Emit(OpCodes.Stloc, made);
+        foreach (var field in taken)
+        {
+            code.Emit(OpCodes.Ldarg_1);
+            code.Emit(type.IsValueType ? OpCodes.Unbox : OpCodes.Castclass, type);
+            Load(made, field);
+            code.Emit(OpCodes.Stfld, field);
+        }
+
         code.Emit(OpCodes.Ldc_I4_1);
-        foreach (var field in fields)
+        foreach (var (i, field) in fields.Index())
         {
             var comparer = field.FieldType.IsValueType ? typeof(EqualityComparer<>).MakeGenericType(field.FieldType) : null;
             if (comparer is null)
             {
-                Load(old, field);
+                code.Emit(OpCodes.Ldloc, arguments[i]);
                 Load(made, field);
                 code.Emit(OpCodes.Ceq);
+                if (copiers[i] is not null && !Comparers.MayHave(shape.Of(field.FieldType)))
+                {
+                    code.Emit(OpCodes.Ldloc, arguments[i]);
+                    code.Emit(OpCodes.Ldnull);
+                    code.Emit(OpCodes.Cgt_Un);
+                    code.Emit(OpCodes.Or);
+                }
             }
             else
             {
                 code.Emit(OpCodes.Call, comparer.GetProperty(nameof(EqualityComparer<>.Default))!.GetMethod!);
-                Load(old, field);
+                code.Emit(OpCodes.Ldloc, arguments[i]);
                 Load(made, field);
                 code.Emit(OpCodes.Callvirt, comparer.GetMethod(nameof(Equals), [field.FieldType, field.FieldType])!);
             }
@@ -98,7 +133,7 @@ internal static class Emitted
         }
 
         code.Emit(OpCodes.Ret);
-        return method.CreateDelegate<Predicate<object>>(type);
+        return method.CreateDelegate<Predicate<object>>(copiers);
 
         void Load(LocalBuilder owner, FieldInfo field)
         {

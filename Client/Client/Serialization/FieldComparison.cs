@@ -12,8 +12,7 @@ namespace Wetware.Client.Serialization;
 /// real one.
 /// </remarks>
 /// <param name="isState">Whether the JSON is a snapshot, which also has shared references, and the members that a message skips.</param>
-/// <param name="isClosed">Whether an object of an unlisted subclass is refused although it has come back.</param>
-internal sealed class FieldComparison(bool isState, bool isClosed = false)
+internal sealed class FieldComparison(bool isState)
 {
     private readonly Dictionary<object, object> _copies = [with(ReferenceEqualityComparer.Instance)];
 
@@ -94,13 +93,15 @@ internal sealed class FieldComparison(bool isState, bool isClosed = false)
     private Loss? CompareUnions(Shape shape, object value, object copy)
     {
         object? sent = null;
-        foreach (var part in shape.Cases.Parts)
+        foreach (var part in shape.Cases.Parts.OrderBy(one => one.Get(value) is null))
         {
             var held = part.Get(value);
             sent ??= held;
             if (Compare(part.Shape, held, part.Get(copy)) is { } loss)
             {
-                return loss.In(part.Step);
+                // Only a member can keep a comparer, or tell NaN from a string.
+                var isOfCase = (loss == Loss.OfValue || loss == Loss.OfComparer) && part.Shape.Kind != ShapeKind.Object;
+                return (isOfCase ? loss with { Remedy = $"wrap the case {part.Shape.Spelling} in a record" } : loss).In(part.Step);
             }
         }
 
@@ -121,11 +122,6 @@ internal sealed class FieldComparison(bool isState, bool isClosed = false)
         )
         {
             return Loss.OfSubclass(value.GetType(), declared);
-        }
-
-        if (isClosed && shape != declared && !Array.Exists(declared.Subclasses.Listed, one => one.DerivedType == shape.Type))
-        {
-            return Loss.OfSubclass(shape.Type, declared);
         }
 
         foreach (var member in shape.Members)

@@ -22,8 +22,8 @@ internal sealed class ObjectReader
     private readonly bool _isGraph;
     private readonly Member[] _restored;
 
-    // Whether it reads messages, which do without the constructor if they are whole.
-    private readonly bool _skips;
+    // Whether a DirectReader reads the object, and checks it afterwards.
+    private readonly bool _isChecked;
 
     // Whether the setters wait for the end of the JSON.
     private readonly bool _defers;
@@ -43,17 +43,16 @@ internal sealed class ObjectReader
     /// <param name="mayFail">Whether another contract reads each message at which this one fails.</param>
     public ObjectReader(JsonTypeInfo type, Shape shape, bool isState, bool mayFail = false)
     {
-        IsChecked = mayFail && DirectReader.CanCheck(type, shape);
+        _isChecked = mayFail && DirectReader.CanCheck(type, shape);
         (_type, _shape, _construction, _isState) = (type, shape, shape.Construction, isState);
         _isGraph = type.Options.ReferenceHandler is not null;
         _restored = isState ? shape.Stored : Array.FindAll(shape.Sent, static one => !one.IsOneWay);
-        _skips = !isState && _construction is { IsSkipped: true, IsBlankStruct: false };
         var initialize = type.CreateObject is null ? shape.Behavior.Initialize : null;
         _defers = _construction.Constructor is not null || (_construction.IsBlankClass && initialize is null);
         _isNeeded =
             !_construction.IsBlankStruct
             && (
-                (_construction.IsChosen && (isState ? shape.Behavior.ConstructsStates(_isGraph) : initialize is null && !_skips))
+                (_construction.IsChosen && (isState ? shape.Behavior.ConstructsStates(_isGraph) : initialize is null))
                 || !RuntimeFeature.IsDynamicCodeSupported
                 || shape.HasFieldsBeside(_restored)
                 || Array.Exists(_construction.Arguments, static one => one is not null && one.FindSetter() is null)
@@ -80,8 +79,8 @@ internal sealed class ObjectReader
         }
     }
 
-    /// <summary>Whether a <see cref="DirectReader"/> reads the object, and checks it afterwards.</summary>
-    public bool IsChecked { get; }
+    /// <summary>Whether the members go into an object without initial values.</summary>
+    public bool IsBlank => _isChecked || _construction.IsPlain;
 
     private MethodInvoker Invoker => field ??= MethodInvoker.Create(_construction.Constructor!);
 
@@ -90,11 +89,18 @@ internal sealed class ObjectReader
     {
         // A hand-written setter may change other members, as one that counts its calls does. Those are set again.
         var repeats = _isState && Array.Exists(_restored, static one => one is { IsAutomatic: false, Setter: not null });
+
+        // Level 10 gives an argument that is missing its default, and not what the constructor makes of that.
+        // Under Native AOT, where no constructor is known to be plain, so does a struct.
         var isDirect =
-            _construction.Constructor is not null
-            && !(repeats || _isNeeded || _isUseful || (_skips && _construction.IsChosen))
-            && DirectReader.HasOnlyArguments(_shape);
-        if (IsChecked)
+            _construction.IsPlain
+            || (
+                (_shape.IsLevel10 || !RuntimeFeature.IsDynamicCodeSupported)
+                && _construction.Constructor is not null
+                && !(repeats || _isNeeded || _isUseful)
+                && DirectReader.HasOnlyArguments(_shape)
+            );
+        if (_isChecked)
         {
             DirectReader.GiveDefaults(_type, _shape, _restored);
             DirectReader.AddChecks(_type, _shape);
@@ -110,7 +116,6 @@ internal sealed class ObjectReader
         }
         else if (_defers || repeats)
         {
-            DirectReader.GiveDefaults(_type, _shape, _restored.Where(IsLeftOut));
             var create = _type.CreateObject!;
             _slots = [.. _type.Properties.Where(Collects).Select((property, index) => Collect(property, index, repeats))];
             _type.CreateObject = () =>
@@ -135,10 +140,8 @@ internal sealed class ObjectReader
 
     private bool MayDependOnConstructor(Member member) =>
         _shape.Of(member.StoredType) is { Kind: not ShapeKind.Leaf } type
-        && (!_construction.IsSkipped || Comparers.MayHave(type))
-        && (_skips || _construction.ParameterOf(member) is null || Comparers.CanHave(type));
-
-    private bool IsLeftOut(Member member) => _skips && DirectReader.MayLack(_shape, member);
+        && (!_construction.GetsCopies || Comparers.MayHave(type))
+        && (_construction.ParameterOf(member) is null || Comparers.CanHave(type));
 
     private Slot Collect(JsonPropertyInfo property, int index, bool repeats)
     {
@@ -245,7 +248,8 @@ internal sealed class ObjectReader
     /// <summary>Returns whether the constructor has run to its end.</summary>
     private bool Construct(object owner, ReadOnlySpan<PendingValues.Entry> read)
     {
-        var isNeeded = _isNeeded || FindLacking(owner, read, _skips ? one => !IsLeftOut(one) : null) is not null;
+        var lacks = FindLacking(owner, read) is not null;
+        var isNeeded = _isNeeded || lacks;
         if (_isGraph)
         {
             foreach (var entry in read[1..])
@@ -271,11 +275,18 @@ internal sealed class ObjectReader
             }
         }
 
+        // A new member of a state may refer to the objects in an argument, so those are replaced only if they must be.
+        var needsTrial = _construction.GetsCopies && _isState && lacks && !PendingValues.Current.TrustsConstructors;
+        if (needsTrial && PendingValues.Current.Postponed is { } postponed)
+        {
+            postponed.Add((_construction, arguments.ToArray()));
+            return false;
+        }
+
         try
         {
-            // A new member of a state may refer to the objects in an argument, so those are replaced only if they must be.
-            var getsCopies = _construction.IsSkipped && (!_isState || (isNeeded && Changes(arguments.ToArray())));
-            Run(owner, getsCopies ? _construction.Copy(arguments) : arguments);
+            var getsCopies = needsTrial ? Changes(arguments.ToArray()) : _construction.GetsCopies && !_isState;
+            Run(owner, getsCopies ? _construction.Copy([.. arguments], _isGraph) : arguments);
             return true;
         }
         catch (Exception failure) when (failure is not OutOfMemoryException && !(isNeeded && MustSucceed()))
@@ -299,9 +310,7 @@ internal sealed class ObjectReader
     /// <summary>Tries the constructor on copies of its arguments.</summary>
     private bool Changes(object?[] arguments)
     {
-        // In a graph, each object may reach the whole state, so a trial without a limit could take quadratic time.
-        const int GraphValuesMax = 1_000;
-        if (Declarations.Try(() => _construction.Copy(arguments, _isGraph ? GraphValuesMax : int.MaxValue)) is not { } copies)
+        if (Declarations.Try(() => _construction.Copy([.. arguments], _isGraph)) is not { } copies)
         {
             return false;
         }
@@ -326,7 +335,7 @@ internal sealed class ObjectReader
     /// <summary>Runs the constructor, and undoes its changes to the extension data and to the lists that it has got.</summary>
     private void Run(object owner, Span<object?> arguments)
     {
-        if (!_construction.IsInDoubt && !(_isState && _construction.IsSkipped) && _shape.ExtensionData is null)
+        if (!_construction.IsInDoubt && !(_isState && _construction.GetsCopies) && _shape.ExtensionData is null)
         {
             Invoker.Invoke(owner, arguments);
             return;

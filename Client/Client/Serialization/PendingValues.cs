@@ -15,6 +15,12 @@ internal sealed class PendingValues
 
     public static PendingValues Current => t_current ??= new();
 
+    /// <summary>During the first load of a trial, the constructors that have not been run; otherwise null.</summary>
+    public List<(Construction Constructor, object?[] Arguments)>? Postponed { get; set; }
+
+    /// <summary>Whether that trial has shown that they change nothing.</summary>
+    public bool TrustsConstructors { get; set; }
+
     /// <summary>Surrounds a read, so that an exception leaves no value behind.</summary>
     public Scope Enter() => new(this, _count);
 

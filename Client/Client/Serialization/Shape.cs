@@ -100,6 +100,9 @@ internal sealed class Shape
 
     public Member[] Members => _members.Value;
 
+    /// <inheritdoc cref="Declarations.FieldsOf"/>
+    public FieldInfo[] Fields => field ??= [.. Declarations.FieldsOf(Type)];
+
     /// <summary>Whether it is a collection that keeps its items in the order of a comparer.</summary>
     public bool IsSorted => ComparerProperty?.PropertyType.Name == typeof(IComparer<>).Name;
 
@@ -207,7 +210,7 @@ internal sealed class Shape
     }
 
     /// <summary>Whether the type has other fields than those of some members, such as ignored ones.</summary>
-    public bool HasFieldsBeside(Member[] members) => Declarations.FieldsOf(Type).Except(members.Select(static one => one.Field)).Any();
+    public bool HasFieldsBeside(Member[] members) => Fields.Except(members.Select(static one => one.Field)).Any();
 
     /// <summary>Whether the type knows a name in JSON, if only as a computed or ignored member.</summary>
     public bool Declares(string name) =>

@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using Wetware.Client;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
+using Wetware.Protocol.Queues;
 using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Tests.Values;
@@ -165,6 +166,47 @@ public sealed class ChangedTypeTests
         Assert.Equal([1, 2], Receive<WrappedWithSetter>(Stored).Items);
     }
 
+    [Fact]
+    public void A_retry_after_a_changed_initializer_is_no_conflict()
+    {
+        Assert.True(RequestSummary.IsRepeat(SummaryOf(new Net30.Bill("a")), SummaryOf(new Net60.Bill("a"))));
+        Assert.False(RequestSummary.IsRepeat(SummaryOf(new Net30.Bill("a")), SummaryOf(new Net60.Bill("b"))));
+        Assert.False(RequestSummary.IsRepeat(SummaryOf(new Net30.Bill("a")), SummaryOf(new Net30.Bill("a") { Days = 60 })));
+
+        var first = Replica.Start(static () => new Echo<Net30.Bill, int>(static bill => bill.Days));
+        first.Execute(Replica.Write(new Net30.Bill("a")), key: 1);
+        Assert.Throws<InvalidOperationException>(() => first.Execute(Replica.Write(new Net30.Bill("a") { Days = 60 }), key: 1));
+        var second = first.Reload(static () => new Echo<Net60.Bill, int>(static bill => bill.Days));
+        Assert.Equal("30"u8, second.Execute(Replica.Write(new Net60.Bill("a")), key: 1));
+
+        static byte[] SummaryOf<T>(T value)
+        {
+            var digest = PayloadJson.Default.MessagesOf(typeof(T))!.Digest;
+            var summary = new RequestSummary();
+            digest.AddTo(ref summary, Replica.Enqueue(value).Payload, "q", place: 0);
+            return summary.Finish(envelope: 0, (uint)digest.Format).ToArray();
+        }
+    }
+
+    [Fact]
+    public void A_new_member_refers_to_a_shared_object_that_is_not_copied_for_each_owner()
+    {
+        const int Count = 2_000;
+        var catalog = new Box<List<int>> { Value = [.. Enumerable.Range(0, Count)] };
+        var first = Replica.Start(static () => new Echo<int, List<Sale>>(static _ => []));
+        ((Echo<int, List<Sale>>)first.Core.Machine).State.Value = [.. Enumerable.Range(0, Count).Select(_ => new Sale(catalog))];
+        using var saved = new MemoryStream();
+        first.Codec.Save(saved);
+        saved.Position = 0;
+
+        var second = Replica.Start(static () => new Echo<int, List<DatedSale>>(static _ => []));
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        second.Codec.Load(saved, digest: null);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 8L * Count * Count);
+        var sales = ((Echo<int, List<DatedSale>>)second.Core.Machine).State.Value!;
+        Assert.All(sales, sale => Assert.True(sale.Source == sales[0].Catalog && sale.Catalog == sale.Source));
+    }
+
     /// <summary>The class had no attribute in release 0.9, so its command was <c>{}</c>, with a schema that counted the field.</summary>
     [Fact]
     public void A_retry_that_has_a_field_since_it_was_included_is_no_conflict()
@@ -190,6 +232,29 @@ public sealed class ChangedTypeTests
         var machine = new Echo<int, T>(static _ => default!);
         ((IReplicatedMachine)machine).Load(new MemoryStream(Encoding.UTF8.GetBytes($"#tree 0 \n{{\"Value\":{stored}}}")), 1);
         return machine.State.Value!;
+    }
+
+    public static class Net30
+    {
+        public sealed record Bill(string Id)
+        {
+            public int Days { get; init; } = 30;
+        }
+    }
+
+    public static class Net60
+    {
+        public sealed record Bill(string Id)
+        {
+            public int Days { get; init; } = 60;
+        }
+    }
+
+    public sealed record Sale(Box<List<int>> Catalog);
+
+    public sealed record DatedSale(Box<List<int>> Catalog)
+    {
+        public Box<List<int>> Source { get; } = Catalog;
     }
 
     public sealed record Payment(string Id, decimal Total);

@@ -51,10 +51,22 @@ public sealed class JudgedValueTests
     }
 
     [Theory]
-    [InlineData("""{"Kind":null}""")]
-    [InlineData("""{"Version":"two"}""")]
-    public void A_wrong_value_for_a_member_without_a_setter_is_unreadable(string json) =>
-        Assert.Throws<FormatException>(() => Receive<Constants>(json));
+    [InlineData("""{"Kind":null,"Version":null,"N":1}""")]
+    [InlineData("""{"Kind":7,"Version":"two","Tag":{},"N":1}""")]
+    public void A_stored_message_keeps_its_constants_and_a_new_command_is_refused(string json)
+    {
+        Assert.True(Receive<Constants>(json) is { Kind: "order", Version: 2, Tag: "tag", N: 1 });
+        Assert.True(Receive<Box<Constants[]>>($$"""{"Value":[{{json}}]}""").Value is [{ Kind: "order", Version: 2, N: 1 }]);
+        Assert.Throws<FormatException>(() => Replica.Read<Constants>(Encoding.UTF8.GetBytes(json)));
+    }
+
+    [Fact]
+    public void A_wrong_value_for_a_member_that_is_no_constant_is_unreadable()
+    {
+        Assert.Throws<FormatException>(() => Receive<Constants>("""{"Version":"two","N":"one"}"""));
+        Assert.Throws<FormatException>(() => Receive<Assigned>("""{"Cents":"two"}"""));
+        Assert.Equal(2, Receive<Assigned>("""{"Cents":2}""").Cents);
+    }
 
     [Fact]
     public void An_untyped_reply_has_no_names_of_comparers()
@@ -119,7 +131,7 @@ public sealed class JudgedValueTests
     }
 
     [Fact]
-    public void No_constructor_runs_but_that_of_the_one_copy()
+    public void A_constructor_runs_once_for_each_write_and_never_at_the_start()
     {
         var json = PayloadJson.Default.With(JsonRegistrations.None);
         var made = Counted.Made;
@@ -127,7 +139,7 @@ public sealed class JudgedValueTests
         _ = json.MessagesOf(typeof((Counted, CountedPlain)))!.Digest;
         Replica.Enqueue(new CountedPlain("a"), json);
         Replica.Enqueue(new Counted("b"), json);
-        Assert.Equal(["a", "b", "b"], made);
+        Assert.Equal(["a", "a", "b", "b"], made);
     }
 
     [Fact]
@@ -176,6 +188,15 @@ public sealed class JudgedValueTests
         public string? Tag { get; } = "tag";
 
         public int N { get; set; }
+    }
+
+    public sealed class Assigned
+    {
+        public Assigned() { }
+
+        public Assigned(int cents) => Cents = cents;
+
+        public int Cents { get; } = 5;
     }
 
     public sealed class Counted

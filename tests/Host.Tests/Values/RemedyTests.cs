@@ -189,7 +189,7 @@ public sealed class RemedyTests
     [Fact]
     public void An_ignored_owner_that_a_callback_sets_for_a_cycle()
     {
-        var complaint = Assert.Throws<System.Text.Json.JsonException>(() => Whole(new Parent(1).Grow())).Message;
+        var complaint = Assert.Throws<Core.WetwareException>(() => Whole(new Parent(1).Grow())).Message;
         Assert.StartsWith("Parent.Children[].Owner closes a cycle", complaint, StringComparison.Ordinal);
         Assert.EndsWith("[JsonIgnore], and set it in that owner's IJsonOnDeserialized", complaint, StringComparison.Ordinal);
         var root = new Folder();
@@ -281,7 +281,9 @@ public sealed class RemedyTests
         Assert.Equal(5.95m, ReloadAs<KeepsName>(replica, out var warnings).Euros);
         Assert.Empty(warnings);
 
-        ReloadAs<Basket>(replica, out warnings);
+        failure = Assert.Throws<MachineStoppedException>(() => ReloadAs<Basket>(replica, out _));
+        Assert.Contains("Basket.S is new, and would be null", failure.Message, StringComparison.Ordinal);
+        ReloadAs<Box<string>>(replica, out warnings);
         Assert.Contains(
             "Box.Value._cents, and drops it; add a member of that name, with [JsonIgnore]",
             Assert.Single(warnings),

@@ -133,11 +133,16 @@ public sealed class TypeRuleTests
         Assert.Equal(Earlier, Encoding.UTF8.GetString(replica.Core.Query(s_zero).AsSpan(1)));
         Assert.Null(replica.Loss);
 
-        replica.Level = ClusterLevel.Eleventh;
-        replica.Checkpoint();
         var next = replica.Reload();
-        Assert.Empty(replica.Replay().Core.Mismatch);
+        next.Level = ClusterLevel.Eleventh;
+        next.Checkpoint();
+        Assert.Empty(next.Replay().Core.Mismatch);
         Assert.IsType<UserRow>(((Echo<int, Profile>)next.Core.Machine).State.Value);
+        Assert.Contains(
+            "AddJsonSubclass<Profile, UserRow>",
+            Assert.ThrowsAny<Exception>(() => next.Reload()).Message,
+            StringComparison.Ordinal
+        );
         Assert.Contains("Box.Value is a UserRow", next.Loss, StringComparison.Ordinal);
         Assert.Contains("is a UserRow", Encoding.UTF8.GetString(next.Core.Query(s_zero)), StringComparison.Ordinal);
         Assert.Contains("is a UserRow", Assert.ThrowsAny<Exception>(() => next.Execute(s_zero)).Message, StringComparison.Ordinal);

@@ -20,10 +20,14 @@ public sealed class WrittenValueTests
     }
 
     [Fact]
-    public void The_JSON_of_another_program_is_checked_by_a_constructor_of_immutable_arguments_or_by_a_callback()
+    public void The_JSON_of_another_program_is_checked_by_a_constructor_or_by_a_callback()
     {
         Assert.Equal([1], Receive<Fixed>("""{"All":[1]}""").All);
         Assert.Throws<ArgumentException>(static () => Receive<Fixed>("""{"All":[]}"""));
+        Assert.Equal([1], Receive<Filled>("""{"All":[1]}""").All);
+        Assert.Throws<ArgumentException>(static () => Receive<Filled>("""{"All":[]}"""));
+        Assert.Throws<ArgumentException>(static () => Receive<Filled>("""{"All":[],"Unknown":1}"""));
+        Assert.Throws<ArgumentException>(static () => Receive<Derived>("""{"All":[]}"""));
         Assert.Equal([1], Receive<Checked>("""{"All":[1]}""").All);
         Assert.Throws<FormatException>(static () => Receive<Checked>("""{"All":[]}"""));
     }
@@ -37,6 +41,22 @@ public sealed class WrittenValueTests
 
         // After a message that needs the constructor, the tolerant contract reads the next ones.
         Assert.True(Receive<Noted>("""{"All":[1],"Note":"a"}""") is { Note: "a", Days: 30 });
+    }
+
+    [Fact]
+    public void Only_a_constructor_of_nothing_but_assignments_is_skipped()
+    {
+        Type[] plain = [typeof(Holder<List<int>>), typeof(Leaf), typeof(Wide), typeof(Point)];
+        Type[] others = [typeof(Filled), typeof(Derived), typeof(Noted), typeof(Extended), typeof(Chained), typeof(Named)];
+        Assert.Equal(plain, plain.Concat(others).Where(static one => PayloadJson.Default.Whole!.Shapes.Of(one).Construction.IsPlain));
+    }
+
+    [Fact]
+    public void A_value_that_JSON_refuses_is_invalid()
+    {
+        Assert.Contains("Wide.A cannot be written", Refusal(new Wide(null!, 1, 2, 3, [])), StringComparison.Ordinal);
+        var deep = Enumerable.Range(0, 70).Aggregate(new Tree(0, null), static (next, n) => new(n, next));
+        Assert.Contains("cannot be written", Refusal(deep), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -108,6 +128,42 @@ public sealed class WrittenValueTests
     public sealed record Fixed(IReadOnlyList<int> All)
     {
         public IReadOnlyList<int> All { get; } = All.Count > 0 ? All : throw new ArgumentException("empty", nameof(All));
+    }
+
+    public record Filled(List<int> All)
+    {
+        public List<int> All { get; } = All is [] ? throw new ArgumentException("empty", nameof(All)) : All;
+    }
+
+    public sealed record Derived(List<int> All) : Filled(All);
+
+    public sealed record Wide(string A, int B, int C, int D, List<int> E)
+    {
+        public string? Note { get; init; }
+    }
+
+    public readonly record struct Point(int X, int Y);
+
+    public sealed class Chained(int count, string name, int days)
+    {
+        [JsonConstructor]
+        public Chained(int count)
+            : this(count, "a", 1) { }
+
+        public int Count { get; } = count;
+
+        public string Name { get; } = name;
+
+        public int Days { get; } = days;
+    }
+
+    public sealed class Named
+    {
+        public Named(string name) => Rename(name);
+
+        public string? Name { get; private set; }
+
+        public void Rename(string name) => Name = name.Length > 0 ? name : throw new ArgumentException("empty", nameof(name));
     }
 
     public sealed record Checked(List<int> All) : IJsonOnDeserialized

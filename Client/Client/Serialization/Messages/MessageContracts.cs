@@ -109,7 +109,8 @@ internal sealed class MessageContracts
             if (shape.Sent.Contains(member))
             {
                 // A blank object has no initial collection for an argument to adopt, so the typed setter can stay.
-                var isSet = reader is { IsChecked: true } && member.IsAutomatic && shape.Construction.ParameterOf(member) is not null;
+                var isSet =
+                    reader is { IsBlank: true } && member is { IsAutomatic: true, Property.AssociatedParameter.IsMemberInitializer: false };
                 property = Restore(editor, shape, member, property, isTolerant, isSet);
                 if (_use == ContractUse.Write)
                 {

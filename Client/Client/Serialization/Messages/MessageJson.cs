@@ -19,6 +19,7 @@ internal sealed class MessageJson
 
     private readonly MessageContracts _writing;
     private readonly MessageContracts _reading;
+    private readonly Shapes _level10;
     private readonly bool _isLevel10;
     private readonly List<Shape> _parts;
     private readonly JsonTypeInfo _writer;
@@ -33,9 +34,11 @@ internal sealed class MessageJson
 
     /// <param name="writing">The contracts that write.</param>
     /// <param name="reading">Those that read. For the entries of cluster level 10, they are the same.</param>
+    /// <param name="level10">The types as release 0.9 sees them.</param>
     /// <param name="type">The declared type.</param>
-    public MessageJson(MessageContracts writing, MessageContracts reading, Type type)
+    public MessageJson(MessageContracts writing, MessageContracts reading, Shapes level10, Type type)
     {
+        _level10 = level10;
         _writing = writing;
         _reading = reading;
         _isLevel10 = writing == reading;
@@ -63,7 +66,10 @@ internal sealed class MessageJson
     /// <summary>The rule of cluster level 11.</summary>
     public RenameRule Renames { get; }
 
-    public MessageDigest Digest => field ??= new(Shape);
+    public Shape Level10Shape => _level10.Of(Info.Type);
+
+    /// <summary>Idempotency records keep these hashes across releases, so they have the initial values that release 0.9 finds.</summary>
+    public MessageDigest Digest => field ??= new(Level10Shape);
 
     private JsonTypeInfo ExactReader => field ??= _reading.Exact.GetTypeInfo(Info.Type);
 
@@ -82,7 +88,8 @@ internal sealed class MessageJson
     public static WetwareException Refuse(Loss loss) => new(FailureReason.Invalid, loss.ToString(), new LossException(loss));
 
     /// <summary>For the type object, returns the JSON of a reply's type.</summary>
-    public MessageJson For(Type type) => _actual!.GetOrAdd(type, static (type, all) => new(all._writing, all._reading, type), this);
+    public MessageJson For(Type type) =>
+        _actual!.GetOrAdd(type, static (type, all) => new(all._writing, all._reading, all._level10, type), this);
 
     /// <summary>Below cluster level 11, a reply of the type object is written as its own type.</summary>
     public MessageJson ForOwnTypeOf<T>(T value) =>
@@ -240,9 +247,14 @@ internal sealed class MessageJson
 
             if (UnsupportedMembers.Find(Shape, value, isState: false) is { } loss)
             {
-                // Programs catch the JsonException of a cycle by its type.
+                // The type of the exception is a part of a command's result.
                 var refusal = Refuse(loss.In(Shape));
-                throw failure is JsonException ? new JsonException(refusal.Message, refusal) : refusal;
+                throw _isLevel10 && failure is JsonException ? new JsonException(refusal.Message, refusal) : refusal;
+            }
+
+            if (!_isLevel10 && failure is JsonException { Path: ['$', .. var place] })
+            {
+                throw Refuse(new Loss("cannot be written", failure.Message).In(place).In(Shape));
             }
 
             throw;

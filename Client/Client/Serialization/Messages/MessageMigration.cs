@@ -6,12 +6,18 @@ namespace Wetware.Client.Serialization.Messages;
 /// <summary>Rewrites a message of another build or program. It also drops the metadata that a class with subclasses does not take.</summary>
 /// <param name="enums">The enums of the other build.</param>
 /// <param name="keepsMetadata">Whether the names of subclasses, other metadata, unions and options stay as they are, as in release 0.8.</param>
-internal sealed class MessageMigration(EnumNames enums, bool keepsMetadata) : Migration(enums)
+internal class MessageMigration(EnumNames enums, bool keepsMetadata) : Migration(enums)
 {
     protected override bool SkipsCases => keepsMetadata;
 
     /// <exception cref="JsonException">This build would misread a value.</exception>
-    public static ReadOnlySpan<byte> Rewrite(ReadOnlySpan<byte> json, Shape root, EnumNames enums, bool keepsMetadata = false)
+    public static ReadOnlySpan<byte> Rewrite(ReadOnlySpan<byte> json, Shape root, EnumNames enums, bool keepsMetadata = false) =>
+        new MessageMigration(enums, keepsMetadata).Rewrite(json, root);
+
+    /// <summary>Whether the value of a member is left out.</summary>
+    protected virtual bool Drops(Shape owner, Member member, JsonElement value) => false;
+
+    protected ReadOnlySpan<byte> Rewrite(ReadOnlySpan<byte> json, Shape root)
     {
         var options = new JsonDocumentOptions
         {
@@ -20,7 +26,7 @@ internal sealed class MessageMigration(EnumNames enums, bool keepsMetadata) : Mi
             CommentHandling = JsonCommentHandling.Skip,
         };
         using var document = JsonDocument.Parse(json.ToArray(), options);
-        return new MessageMigration(enums, keepsMetadata).Run(document.RootElement, root);
+        return Run(document.RootElement, root);
     }
 
     /// <summary>Newtonsoft.Json names a type with its assembly.</summary>
@@ -34,7 +40,10 @@ internal sealed class MessageMigration(EnumNames enums, bool keepsMetadata) : Mi
         {
             if (Array.Find(shape.Sent, one => property.Name.Equals(one.Name, StringComparison.OrdinalIgnoreCase)) is { } member)
             {
-                WriteMember(property.Name, property.Value, shape, member, member.Type);
+                if (!Drops(shape, member, property.Value))
+                {
+                    WriteMember(property.Name, property.Value, shape, member, member.Type);
+                }
             }
             else if (!rewritesMetadata || !(property.Name.StartsWith('$') || property.NameEquals(declared.Subclasses.Discriminator)))
             {

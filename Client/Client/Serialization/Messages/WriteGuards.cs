@@ -43,42 +43,35 @@ internal static class WriteGuards
     }
 
     /// <summary>Like <see cref="RequireField"/>, for a value that its reader's constructor would refuse, or would give another field.</summary>
-    /// <remarks>
-    /// A record with further members is left out. Their initializers, such as <c>Id = NextId()</c>, would run again for each write.
-    /// </remarks>
     public static void RequireConstructor(JsonTypeInfo type, Shape shape)
     {
         var construction = shape.Construction;
-        Member[] arguments = [.. construction.Arguments.OfType<Member>()];
-        var hasFurther = shape.Sent.Length > arguments.Length || shape.HasFieldsBeside(arguments);
-        var isSkipped = construction.IsSkipped;
-        if (!construction.IsChosen || construction.IsInDoubt || (construction.IsPositional && hasFurther && !isSkipped))
+        if (!construction.IsChosen || construction.IsPlain || construction.IsInDoubt)
         {
             return;
         }
 
         // The reader puts back each other argument.
+        Member[] arguments = [.. construction.Arguments.OfType<Member>()];
         var kept = Array.FindAll(arguments, one =>
             one.Field is not null
             && (one.IsAutomatic ? Comparers.CanHave(shape.Of(one.Type)) : shape.Of(one.Field.FieldType).Kind == ShapeKind.Leaf)
         );
         var hasSets = Array.Exists(shape.Sent, one => construction.ParameterOf(one) is null && Comparers.CanHave(shape.Of(one.StoredType)));
 
-        if (isSkipped && !hasSets && kept is [])
-        {
-            return;
-        }
-
         // The initial comparers come from the first object that is remade.
-        var isPlain = !hasSets && Array.TrueForAll(arguments, static one => one.IsAutomatic) ? construction.KeepsArguments : null;
+        var keeps =
+            construction.TakesFields && !hasSets && Array.TrueForAll(arguments, static one => one.IsAutomatic)
+                ? Emitted.KeepsArguments(shape, taken: [])
+                : null;
         type.OnSerializing += owner =>
         {
-            if (isSkipped ? !shape.Behavior.ChoosesComparers(owner) : isPlain is not null && (isPlain(owner) || kept.Length == 0))
+            if (keeps is not null && (keeps(owner) || kept.Length == 0))
             {
                 return;
             }
 
-            var made = shape.Behavior.Remake(owner);
+            var made = shape.Behavior.Remake(owner, keepsIdentity: false);
             foreach (var member in kept)
             {
                 var (stored, again) = (member.Field!.GetValue(owner), member.Field.GetValue(made));

@@ -77,9 +77,8 @@ internal sealed class Level10Behavior(Shape shape) : Behavior(shape)
     public override bool RestoresArguments() =>
         !Shape.IsCreatable || NeedsSurrogate(Items.SurrogateOf) || (!Shape.HasFieldsBeside(Shape.Sent) && OverwritesInitialValue());
 
-    /// <summary>The constructor of a record that changes no argument has no effect.</summary>
     public override bool ConstructsStates(bool hasIds) =>
-        !(Shape.Construction.IsPositional || (hasIds && Shape.CanHaveIdsWithin) || NeedsSurrogate(Items.StoredSurrogateOf))
+        !((hasIds && Shape.CanHaveIdsWithin) || NeedsSurrogate(Items.StoredSurrogateOf))
         && !OverwritesInitialValue()
         && !Array.Exists(Shape.Construction.Arguments, one => one is not null && (one.Setter is not { IsPublic: true } || MayChange(one)));
 

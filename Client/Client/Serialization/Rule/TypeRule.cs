@@ -94,10 +94,13 @@ internal sealed class TypeRule
     private void VisitValue(Shape shape, string place)
     {
         var isMemory = Declarations.Is(shape.Type, typeof(Memory<>), typeof(ReadOnlyMemory<>));
-        if (shape.IsUnion && shape.Cases.AreAmbiguous)
+        if (shape.IsUnion && shape.Cases.FindAlike() is [var first, _, ..] alike)
         {
-            const string Classifier = "[JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))]";
-            Refuse(place, shape, $"whose cases JSON cannot tell apart; mark it with {Classifier}, or {Loss.AddConverter} for it");
+            var remedy = Array.TrueForAll(alike, static one => one.Kind == ShapeKind.Object)
+                ? "mark it with [JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))], and give each a member of its own"
+                : $"wrap {(first.Kind == ShapeKind.Object ? alike[^1] : first).Spelling} in a record";
+            var names = string.Join(" and ", alike.Select(static one => one.Spelling));
+            Refuse(place, shape, $"whose cases JSON cannot tell apart ({names}); {remedy}, or {Loss.AddConverter} for it");
         }
         else if (shape.IsUnion || shape.IsOption)
         {

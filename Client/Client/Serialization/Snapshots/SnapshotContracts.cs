@@ -15,7 +15,8 @@ namespace Wetware.Client.Serialization.Snapshots;
 /// </remarks>
 /// <param name="shapes">The types, under the application's settings.</param>
 /// <param name="types">Makes the contracts.</param>
-internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver types)
+/// <param name="isClosed">Whether they know only the listed subclasses.</param>
+internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver types, bool isClosed = false)
 {
     /// <summary>The deepest nesting of a state. It leaves room on a stack of 1 MiB.</summary>
     public const int DepthMax = 512;
@@ -25,6 +26,9 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
     private readonly Conversions _conversions = new(keepsIdentity: true);
 
     public Shapes Shapes => shapes;
+
+    /// <summary>Those that save a state. From cluster level 11 on, an unlisted subclass is only read.</summary>
+    public SnapshotContracts Writing => field ??= shapes.IsLevel10 ? this : new(shapes, types, isClosed: true);
 
     /// <summary>For a state without shared references.</summary>
     public JsonSerializerOptions Trees => field ??= OptionsWith(null);
@@ -92,7 +96,7 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             return;
         }
 
-        shape.Subclasses.AddTo(type, isClosed: false);
+        shape.Subclasses.AddTo(type, isClosed);
         if (!type.Type.IsSealed)
         {
             type.OnSerializing = (value => RefuseUnlisted(value, shape)) + type.OnSerializing;
@@ -105,11 +109,12 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
     }
 
     /// <summary>Refuses an object that would be stored as its base class. A proxy stands for its base.</summary>
-    private static void RefuseUnlisted(object value, Shape shape)
+    private void RefuseUnlisted(object value, Shape shape)
     {
-        if (value.GetType() != shape.Type && !value.GetType().Assembly.IsDynamic)
+        var actual = value.GetType();
+        if (actual != shape.Type && !(actual.Assembly.IsDynamic && (!isClosed || actual.BaseType == shape.Type)))
         {
-            throw new LossException(Loss.OfSubclass(value.GetType(), shape));
+            throw new LossException(Loss.OfSubclass(actual, shape));
         }
     }
 

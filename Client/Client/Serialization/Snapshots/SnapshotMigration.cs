@@ -96,6 +96,17 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
                 Drop(property, json, shape);
             }
         }
+
+        if (
+            !shape.IsLevel10
+            && !hasComputed
+            && Array.Find(shape.Stored, one => NeedsValue(shape, one) && Lacks(json, shape, one)) is { } added
+        )
+        {
+            throw new JsonException(
+                $"{shape.Name}.{added.SourceName} is new, and would be null; give it a default or an initial value, or make it nullable"
+            );
+        }
     }
 
     protected override void WriteFields(JsonElement json, Shape union, CasePart[] fields)
@@ -139,6 +150,18 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
             )
             && !Has(json, one.Name)
         );
+
+    private static bool Lacks(JsonElement json, Shape shape, Member member) =>
+        !json.EnumerateObject()
+            .Any(one => PlaceOf(one.Name.Replace(SnapshotContracts.FieldSuffix, "", StringComparison.Ordinal), json, shape) == member);
+
+    /// <summary>Whether a member would be null against its declaration, for which a message without it is refused too.</summary>
+    private static bool NeedsValue(Shape shape, Member member) =>
+        member is { Type.IsValueType: false, IsAutomatic: true }
+        && member.Property
+            is { AssociatedParameter: { IsNullable: false, IsMemberInitializer: false } }
+                or { IsRequired: true, IsGetNullable: false }
+        && !shape.Behavior.HasInitial(member);
 
     private static bool IsEmpty(JsonElement json) =>
         json.ValueKind switch
@@ -225,8 +248,7 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
         // A getter of that name may show a part of a new private field, as Items => _helper.Items does.
         var added = Array.Find(shape.Stored, member =>
             member.Role != MemberRole.Filled
-            && !json.EnumerateObject()
-                .Any(one => PlaceOf(one.Name.Replace(SnapshotContracts.FieldSuffix, "", StringComparison.Ordinal), json, shape) == member)
+            && Lacks(json, shape, member)
             && (
                 CanHold(shape.Of(member.StoredType), gone.Value)
                 || (known is not null && (member.IsIncluded || member.Role == MemberRole.Hidden))

@@ -27,7 +27,7 @@ internal sealed class StateJson
 
     /// <param name="contracts">The contracts.</param>
     /// <param name="type">The type of the state.</param>
-    /// <param name="isClosed">Whether the rules of cluster level 11 apply, which name flags, and refuse unlisted subclasses.</param>
+    /// <param name="isClosed">Whether the rules of cluster level 11 apply, which name flags.</param>
     public StateJson(SnapshotContracts contracts, Type type, bool isClosed)
     {
         _isClosed = isClosed;
@@ -42,7 +42,18 @@ internal sealed class StateJson
 
     public Shape Shape { get; }
 
-    public void Save(Stream output, object? state) => _ = TrySave(output, state, long.MaxValue);
+    /// <exception cref="JsonException">It has an unlisted subclass.</exception>
+    public void Save(Stream output, object? state)
+    {
+        try
+        {
+            _ = TrySave(output, state, long.MaxValue);
+        }
+        catch (LossException refused)
+        {
+            throw new JsonException(refused.Loss.In(Shape).ToString(), refused);
+        }
+    }
 
     /// <summary>Reads a snapshot whose <see cref="Mark"/> has been read.</summary>
     /// <exception cref="JsonException">This build would lose or misread a value.</exception>
@@ -80,7 +91,7 @@ internal sealed class StateJson
 
             using var input = saved.OpenRead();
             _ = input.ReadByte();
-            found = new FieldComparison(isState: true, _isClosed).Compare(Shape, state, Load(input, log: null));
+            found = new FieldComparison(isState: true).Compare(Shape, state, Load(input, log: null));
         }
         catch (LossException refused)
         {
@@ -122,7 +133,7 @@ internal sealed class StateJson
 
         var layout = isGraph ? Graph : Tree;
         output.Write(Encoding.UTF8.GetBytes($"{(char)Mark}{layout} {_schema} {_enums}\n"));
-        JsonSerializer.Serialize(output, state, OptionsOf(layout).GetTypeInfo(_type));
+        JsonSerializer.Serialize(output, state, (isGraph ? _contracts.Writing.Graphs : _contracts.Writing.Trees).GetTypeInfo(_type));
         return true;
     }
 
@@ -130,7 +141,11 @@ internal sealed class StateJson
     {
         using var scope = PendingValues.Current.Enter();
         using var document = JsonDocument.Parse(json, new() { MaxDepth = SnapshotContracts.DepthMax });
-        var state = ReadRewritten(migration.Rewrite(document.RootElement, Shape), options);
+        var rewritten = migration.Rewrite(document.RootElement, Shape).ToArray();
+        var state =
+            _isClosed && options.ReferenceHandler is not null
+                ? ConstructorTrial.Load(Shape, () => ReadRewritten(rewritten, options))
+                : ReadRewritten(rewritten, options);
         foreach (var path in migration.Unplaced)
         {
             log?.WarnUnplaced(Shape.Name + path);
