@@ -69,6 +69,14 @@ public sealed class JudgedValueTests
     }
 
     [Fact]
+    public void A_stored_subclass_that_is_unlisted_needs_a_constructor_for_its_initial_values()
+    {
+        var failure = Assert.Throws<FormatException>(() => Receive<Origin>("""{"$type":"Indexed"}"""));
+        Assert.Contains("give Indexed one without parameters", failure.Message, StringComparison.Ordinal);
+        Assert.Empty(Assert.IsType<IndexedAndMade>(Receive<Origin>("""{"$type":"IndexedAndMade"}""")).Index);
+    }
+
+    [Fact]
     public void An_untyped_reply_has_no_names_of_comparers()
     {
         var reply = Replica.Write(
@@ -188,6 +196,24 @@ public sealed class JudgedValueTests
         public string? Tag { get; } = "tag";
 
         public int N { get; set; }
+    }
+
+    public class Origin;
+
+    public sealed class Indexed(int seed) : Origin
+    {
+        [JsonIgnore]
+        public List<int> Index { get; } = [seed];
+    }
+
+    public sealed class IndexedAndMade : Origin
+    {
+        public IndexedAndMade(int seed) => Index.Add(seed);
+
+        private IndexedAndMade() { }
+
+        [JsonIgnore]
+        public List<int> Index { get; } = [];
     }
 
     public sealed class Assigned

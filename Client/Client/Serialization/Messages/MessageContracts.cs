@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization.Rule;
 
 namespace Wetware.Client.Serialization.Messages;
 
@@ -149,6 +150,12 @@ internal sealed class MessageContracts
         }
 
         reader?.Complete();
+
+        // The start has not checked an unlisted subclass, which release 0.9 has sent. Without a constructor, its fields would be null.
+        if (_use == ContractUse.Read && shape.Construction.IsBlankClass && new FieldRule(shape).Findings is [_, ..] findings)
+        {
+            type.CreateObject = () => throw new JsonException($"a {shape.Spelling} would not arrive whole: {string.Join(". ", findings)}");
+        }
     }
 
     private bool IsOneWay(Member member) => _use == ContractUse.Level10 ? member.WasOneWay : member.IsOneWay;
