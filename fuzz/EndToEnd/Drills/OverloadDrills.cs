@@ -52,7 +52,7 @@ internal static class OverloadDrills
         {
             foreach (var other in drill.Besides(node))
             {
-                await Expect.ThrowsAsync<RpcException>(node.Host.RunAsync(own => CallUnknownMethodAsync(own, other)));
+                await Expect.ThrowsAsync<RpcException>(node.Host.RunAsync(own => SendMalformedCallAsync(own, other)));
             }
         }
 
@@ -76,11 +76,13 @@ internal static class OverloadDrills
         await Expect.WithinAsync(Drill.Planned, arrival);
         await drill.SettleAsync();
 
-        async Task<bool> CallUnknownMethodAsync(WetwareRuntime own, DrillNode other)
+        async Task<bool> SendMalformedCallAsync(WetwareRuntime own, DrillNode other)
         {
             var remote = await own.Running!.Layers.Access.Pool.GetAsync(other.Peer, [Endpoints.ParseDial(other.Address)]);
             var stream = isRaft ? remote.Consensus.Capability : remote.Gossip.Capability;
-            await stream.NewRequest(interfaceId: 1, methodId: 0).SendStreamingAsync();
+            var request = stream.NewRequest(isRaft ? Protocol.Wire.Consensus.TypeId : Protocol.Wire.Gossip.TypeId, methodId: 0);
+            request.Params.SetData("no struct"u8);
+            await request.SendStreamingAsync();
             await stream.WhenStreamIdleAsync();
             return true;
         }
