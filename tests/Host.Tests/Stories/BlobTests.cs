@@ -5,6 +5,7 @@ using Wetware.Host.Services.Blobs;
 using Wetware.Host.Tests.Processes;
 using Wetware.Protocol.Blobs;
 using Wetware.Testing;
+using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Host.Tests.Stories;
 
@@ -48,6 +49,22 @@ public class BlobTests
         );
 
         bool Holds(int node) => File.Exists(Path.Combine(cluster.Folder, $"{node}", "blobs", $"{cid}.held"));
+    }
+
+    [Fact]
+    [NeedsVirtualTime]
+    public async Task Each_holder_syncs_each_block_of_a_new_blob_once()
+    {
+        const int Blocks = 80;
+        await using var cluster = await ClusterSteps.MeetAsync(3, othersVote: false);
+        var blobs = cluster.Nodes[0].Session.Blobs;
+        var cid = await blobs.PutAsync(new MemoryStream(Random(Blocks * Block)));
+        var before = OsProcess.Current.Computer.Counts.Syncs;
+
+        var holders = await Task.WhenAll(blobs.PinAsync(cid, 3), cluster.Nodes[1].Session.Blobs.PinAsync(cid, 3));
+
+        Assert.Equal([3, 3], holders);
+        Assert.InRange(OsProcess.Current.Computer.Counts.Syncs - before, 3 * Blocks, (4 * Blocks) - 1);
     }
 
     [Fact]

@@ -81,10 +81,11 @@ internal sealed class BlockFolder(string path, long bytesMax)
     /// <exception cref="WetwareException">Some have been evicted, because the blob does not fit.</exception>
     public void Hold(Cid root)
     {
-        foreach (var cid in Locked(() => Tree(root).All(_blocks.ContainsKey) ? Adopt(root) : throw Full()))
-        {
-            Locked(() => Sync(cid));
-        }
+        var blocks = Locked(() => Tree(root).All(_blocks.ContainsKey) ? Adopt(root) : throw Full());
+        var syncs = blocks
+            .Chunk(Math.Max(Limits.SyncsPerThreadMin, (blocks.Length + Limits.SyncThreadsMax - 1) / Limits.SyncThreadsMax))
+            .Select(share => Task.Factory.StartNew(() => Array.ForEach(share, Sync), default, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+        Task.WhenAll(syncs).GetAwaiter().GetResult();
 
         Locked(() =>
         {
@@ -124,7 +125,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
     /// <summary>Returns the content of a file; null if it is too long for a block, or shorter than it says.</summary>
     private static byte[]? ReadFile(string file)
     {
-        using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+        using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
         if (stream.Length > Protocol.Blobs.Limits.BlockBytesMax)
         {
             return null;
@@ -134,23 +135,26 @@ internal sealed class BlockFolder(string path, long bytesMax)
         return stream.ReadAtLeast(block, block.Length, throwOnEndOfStream: false) == block.Length ? block : null;
     }
 
+    private static WetwareException Unusable(Exception cause) =>
+        new(FailureReason.Storage, $"the node cannot use its blobs: {cause.Message}", cause);
+
     private static long Charge(long bytes) => Math.Max(bytes, Limits.BlockBytesMin);
 
     /// <summary>
-    /// Syncs a block. If that fails, the block is deleted, because the operating system could report a second sync as successful although
-    /// the data never reached the disk.
+    /// Syncs a block, while others use the folder. If that fails, the block is deleted, because the operating system could report a second
+    /// sync as successful although the data never reached the disk.
     /// </summary>
     private void Sync(Cid cid)
     {
-        using var file = File.OpenHandle(FileOf(cid), FileMode.Open, FileAccess.Write, FileShare.Read | FileShare.Delete);
+        using var file = Locked(() => File.OpenHandle(FileOf(cid), FileMode.Open, FileAccess.Write, FileShare.Read | FileShare.Delete));
         try
         {
             DiskSync.Sync(file, FileOf(cid));
         }
-        catch (IOException)
+        catch (IOException failure)
         {
-            Delete(cid);
-            throw;
+            Locked(() => Delete(cid));
+            throw Unusable(failure);
         }
     }
 
@@ -181,7 +185,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
-                throw new WetwareException(FailureReason.Storage, $"the node cannot use its blobs: {failure.Message}", failure);
+                throw Unusable(failure);
             }
         }
     }

@@ -37,6 +37,12 @@ internal static class Limits
     /// </summary>
     public const int ReadsMax = 32;
 
+    /// <summary>The most threads that sync the blocks of a blob. Concurrent syncs share the commits of the file system's journal.</summary>
+    public const int SyncThreadsMax = 8;
+
+    /// <summary>The fewest blocks that are worth another thread.</summary>
+    public const int SyncsPerThreadMin = 8;
+
     /// <summary>The maximum number of accounts that can pin one blob. It is limited because all owners are stored under one key.</summary>
     public const int OwnersMax = 64;
 

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Membership;
 using Wetware.Host.Platform.Loops;
 using Wetware.Host.Sessions;
@@ -22,6 +23,10 @@ internal sealed class PinKeeper : IAsyncDisposable
 
     // Makes the reading of a pin and the change of the folder one step, so that a late removal cannot undo a new pin.
     private readonly SemaphoreSlim _mutex = new(1);
+
+    // A node copies a blob for one caller at a time. The first node to hold a new blob asks the others for their copies at once, and would
+    // otherwise make them fetch and sync all blocks a second time.
+    private readonly FairSemaphore<Cid> _copies = new(long.MaxValue, holdersPerKey: 1);
 
     private volatile bool _isStopping;
 
@@ -193,6 +198,19 @@ internal sealed class PinKeeper : IAsyncDisposable
             return;
         }
 
+        await _copies.AcquireAsync(root, weight: 1, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await HoldAsync(root, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _copies.Release(root);
+        }
+    }
+
+    private async Task HoldAsync(Cid root, CancellationToken cancellationToken)
+    {
         if (await RunExclusiveAsync(() => Task.FromResult(_folder.Holds(root)), cancellationToken).ConfigureAwait(false))
         {
             return;
