@@ -47,7 +47,7 @@ public sealed record WetwareClientOptions
 
     /// <summary>
     /// Whether a likely mistake in the wiring of this client's .NET host fails its start, instead of causing a warning. <c>Wetware:Strict</c>
-    /// in the host's configuration also turns this on. Recommended for new applications. A later release can add checks to it.
+    /// in the host's configuration also turns this on. A later release can add checks to it.
     /// </summary>
     public bool Strict { get; init; }
 
