@@ -52,6 +52,12 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     /// <summary>The chance of idle time before each call of this schedule; null until that is first possible.</summary>
     private double? _idleChance;
 
+    /// <summary>Whether this schedule also holds threads in the middle of unlocked updates; null until it first meets one.</summary>
+    private bool? _splitsUpdates;
+
+    /// <summary>The thread whose latest step was a plain read in the user's code, if no other step has followed.</summary>
+    private ControlledThread? _reader;
+
     /// <summary>Draws the next schedule. The previous one gives the number of steps to expect.</summary>
     public RandomStrategy Next()
     {
@@ -82,6 +88,8 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
         _held.Clear();
         _jumps = null;
         _idleChance = null;
+        _splitsUpdates = null;
+        _reader = null;
         _passed = 0;
         Array.Clear(_steps);
         return this;
@@ -97,6 +105,12 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
         if ((passes & OnlySynchronization) != 0)
         {
             CollectionsMarshal.GetValueRefOrAddDefault(_sites, thread.Site.Value, out _)++;
+        }
+
+        if (SplitsUpdate(thread, passes))
+        {
+            _held.Add(thread);
+            return true;
         }
 
         if ((_filter & ~passes) != 0)
@@ -165,6 +179,18 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
 
         _held.Remove(candidates[first]);
         return first;
+    }
+
+    /// <summary>
+    /// Whether the thread stops between a plain read and a plain write without a lock, as in <c>count++</c>. A race that lets two threads into
+    /// a critical section shows only by such a further stop, so it comes on top of those that the schedule has drawn.
+    /// </summary>
+    private bool SplitsUpdate(ControlledThread thread, int passes)
+    {
+        var isPlain = passes == (OnlyOwn | OnlyFresh | NoPackages) && thread.Locks.Count == 0;
+        var isUpdate = isPlain && thread.Site.IsWrite && _reader == thread;
+        _reader = isPlain && !thread.Site.IsWrite ? thread : null;
+        return isUpdate && (_splitsUpdates ??= _random.Chance(1.0 / 3)) && _random.Chance(0.5);
     }
 
     /// <summary>The number of the last run's steps that pass a filter.</summary>
