@@ -29,6 +29,10 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite, Accep
         "if a flag or an index guards it, make that volatile, or use Volatile or Interlocked on both sides; "
         + "if a read must not pass an earlier write or plain read, put Interlocked.MemoryBarrier() between them; or use one lock on both sides";
 
+    private const string MendOfVolatile =
+        "both accesses are volatile or interlocked, but a volatile read can pass an earlier write or plain read: "
+        + "put Interlocked.MemoryBarrier() between them, on both sides; or use one lock on both sides";
+
     /// <summary>The entries of a vector clock. Further threads share entries, which can only hide a finding.</summary>
     private const int Slots = 64;
 
@@ -107,7 +111,7 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite, Accep
         )
         {
             Subject = write.Field ?? read.Field ?? write.Place,
-            Mend = Mend,
+            Mend = write.Ordering == Ordering.None || read.Ordering == Ordering.None ? Mend : MendOfVolatile,
         };
         _reported.Add(pair);
         _gaps.TryAdd(gap.Subject, gap);

@@ -220,8 +220,9 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
         _ = finding.Exception?.ToString();
         var calls = first.Program.Count == 1 ? "1 call" : $"{first.Program.Count} calls";
         var switches = first.Switches.Length == 1 ? "1 switch" : $"{first.Switches.Length} switches";
-        var text = runner.IsScenario
-            ? $"schedule {runs}, shrunk from {switches} to {least.Switches.Length}"
+        var text =
+            runner.IsScenario && first.Switches.Length == least.Switches.Length ? $"schedule {runs}, with {switches}"
+            : runner.IsScenario ? $"schedule {runs}, shrunk from {switches} to {least.Switches.Length}"
             : $"schedule {runs}, shrunk from {calls} and {switches} to {least.Program.Count} and {least.Switches.Length}:\n{least.Program}";
         return new(
             DescribeTimeGap(least) + finding.Report(text, IsSilent ? null : runner.Summary.Seed, options.ReportFolder),

@@ -1,5 +1,6 @@
 using Wetware.Linearizability.Barriers;
 using Wetware.Linearizability.Races;
+using Wetware.Linearizability.Scheduling;
 using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Linearizability.Exploring;
@@ -24,6 +25,9 @@ internal readonly record struct FailureKind(Type Type, string? Place = null, boo
     /// <summary>Whether an invariant has failed. It must hold however much time has passed.</summary>
     public bool IsOfInvariant { get; init; }
 
+    /// <summary>Whether an assertion or the test's own class has thrown it.</summary>
+    public bool IsOfTest { get; init; }
+
     public static FailureKind Of(Exception thrown, Site? origin, string testClass)
     {
         var isRuntimeError =
@@ -32,6 +36,7 @@ internal readonly record struct FailureKind(Type Type, string? Place = null, boo
         return new(thrown.GetType(), origin?.Place, thrown is DataRaceException || (isRuntimeError && origin?.Class != testClass))
         {
             MayFollowExpiry = isRuntimeError && !IsUnpairedRelease(thrown.GetType()),
+            IsOfTest = origin?.Class == testClass || FailedAssertions.IsAssertion(thrown.GetType()),
         };
     }
 

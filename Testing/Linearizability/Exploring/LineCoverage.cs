@@ -37,7 +37,13 @@ internal sealed class LineCoverage(Sandbox sandbox, string testClass)
                 .Select(static one => one.Site)
         );
 
-    private IEnumerable<Statement> UnderTest => _reached.Values.Where(static one => !one.IsOfTest && one.Site.Action == Site.Statement);
+    /// <summary>A class of which only lambdas have run has passed them to the test, as a factory, and is not under test.</summary>
+    private IEnumerable<Statement> UnderTest =>
+        _reached
+            .Values.Where(static one => !one.IsOfTest && one.Site.Action == Site.Statement)
+            .GroupBy(static one => one.Site.Class, StringComparer.Ordinal)
+            .Where(static same => same.Any(static one => one.Site.Function?.Contains(">b__", StringComparison.Ordinal) != true))
+            .SelectMany(static same => same);
 
     public void OnStatement(ControlledThread thread, SiteId id)
     {

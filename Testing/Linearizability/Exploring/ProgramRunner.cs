@@ -174,7 +174,14 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     public Failure<TInput>? Execute(ConcurrentProgram<PlannedCall<TInput>> program, IStrategy strategy, ulong seed)
     {
         Scheduler.Memory = _rejectsBarriers || Summary.Runs < BarrierRunsMin || seed % BarrierPeriod == 0 ? _barriers : null;
-        return Judge(program, strategy, seed, stale: null)
+        var failure = Judge(program, strategy, seed, stale: null);
+        if (failure is not null && Scheduler.Overtaking is { } overtaking)
+        {
+            // The second run leaves the scheduler with the failure's trace.
+            return CountsOnTick(failure, overtaking) ? null : Judge(program, new ReplayStrategy(failure.Switches), seed, stale: null);
+        }
+
+        return failure
             ?? (
                 _barriers.Candidates.Count > 0 || _barriers.FlagOfCollection is not null
                     ? FindMissingBarrier(new(program, [.. Scheduler.Switches], seed))
@@ -224,12 +231,23 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     private static ConcurrentProgram<PlannedCall<TInput>> Serial(IEnumerable<TInput> calls) =>
         new([.. calls.Select(static (call, id) => new PlannedCall<TInput>(call, id, 0))], [], []);
 
+    /// <summary>
+    /// Whether a failure in the middle of a tick shows only that the test counts on that tick, as <c>Assert.Equal(2, ticks)</c> does. The test
+    /// then also fails if the tick has not begun at all. That may be at an earlier assertion, or at one whose read was the data race.
+    /// </summary>
+    private bool CountsOnTick(Failure<TInput> failure, Overtaking overtaking)
+    {
+        var strategy = new ReplayStrategy(failure.Switches[..overtaking.SwitchesBefore]) { LateTick = overtaking };
+        return Judge(failure.Program, strategy, failure.Seed, stale: null) is { } late
+            && (late.Kind == failure.Kind || failure.Kind.IsOfTest || failure.Kind.Type == typeof(DataRaceException));
+    }
+
     /// <summary>Replays the run that has just passed with stale reads. A run that has skipped time is left out, because it may fail for that.</summary>
     private Failure<TInput>? FindMissingBarrier(Replay<TInput> passed)
     {
         if (_barriers.FlagOfCollection is { } flag && _barriers.Report(flag) is { } ofCollection)
         {
-            var trace = new TraceWriter<TInput, TOutput>(Sandbox, [.. Scheduler.Trace], _lastHistory);
+            var trace = new TraceWriter<TInput, TOutput>(Sandbox, [.. Scheduler.Trace], _lastHistory) { IsScenario = IsScenario };
             return Defer(ofCollection, () =>
                 new Finding("the reader then uses a collection whose last change it may not see").With(trace.Write())
             );
@@ -338,7 +356,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             { IsChecking: true } => "the invariant",
             _ => $"code outside the calls, on {Scheduler.FailedThread},",
         };
-        var trace = new TraceWriter<TInput, TOutput>(Sandbox, [.. Scheduler.Trace], history);
+        var trace = new TraceWriter<TInput, TOutput>(Sandbox, [.. Scheduler.Trace], history) { IsScenario = IsScenario };
         var kind =
             thrown?.GetBaseException() is { } cause ? FailureKind.Of(cause, trace.OriginOf(cause), Coverage.TestClass)
             : wrong is null ? new(typeof(Hang))

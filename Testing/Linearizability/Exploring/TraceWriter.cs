@@ -23,6 +23,9 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
     private readonly Dictionary<object, int> _objects = [with(ReferenceEqualityComparer.Instance)];
     private readonly Dictionary<string, string[]> _sources = [];
 
+    /// <summary>Whether the only call is that of a scenario, which has neither a name nor a result.</summary>
+    public bool IsScenario { get; init; }
+
     public Interleaving Write()
     {
         var rows = new List<Interleaving.Row>();
@@ -58,7 +61,7 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
                 && shown[last].Kind == StepKind.Return
             )
             {
-                rows.Add(new(NameOf(step), "", call.ToString(), ""));
+                rows.Add(new(NameOf(step), "", IsScenario ? "runs the scenario" : call.ToString(), "") { Call = ValueText.Of(call.Input) });
                 end = last + 1;
             }
             else if (step.Kind == StepKind.Access)
@@ -123,7 +126,8 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
         race.Message
         + string.Concat(
             race.Accesses.Select(user => $"\n  {user.Thread.Name}: {sandbox.Find(user.Site)!.Action} at {sandbox.Find(user.Site)!.Place}")
-        );
+        )
+        + (race.Accesses[0].Gap == GapKinds.None ? "\nhold one lock at each use, also at reads, or use a thread-safe type" : "");
 
     public string Describe(Hang hang)
     {
@@ -151,7 +155,7 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
                 .Reverse();
             var call = Array.FindLast(steps, step => step.Thread == thread && step.Kind is StepKind.Invoke or StepKind.Return)
                 is { Kind: StepKind.Invoke, Number: { } at }
-                ? $" in '{ValueText.Of(history[at].Input)}'"
+                ? $" in {(IsScenario ? "the scenario" : $"'{ValueText.Of(history[at].Input)}'")}"
                 : "";
             var stack = string.Concat(
                 awaits
@@ -202,6 +206,8 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
     private Interleaving.Row RowOf(Step step, Site? site) =>
         step.Kind switch
         {
+            StepKind.Invoke when IsScenario => new(NameOf(step), "", "starts the scenario", ""),
+            StepKind.Return when IsScenario => new(NameOf(step), "", "ends the scenario", ""),
             StepKind.Invoke => new(NameOf(step), "", $"calls {ValueText.Of(history[step.Number!.Value].Input)}", ""),
             StepKind.Return => new(NameOf(step), "", $"returns: {history[step.Number!.Value]}", ""),
             StepKind.Time => new(NameOf(step), "", $"{ValueText.Of(TimeSpan.FromTicks(step.Number!.Value).TotalMilliseconds)} ms pass", ""),

@@ -1,3 +1,5 @@
+using Wetware.Linearizability.Reports;
+
 namespace Wetware.Linearizability.Fuzzing;
 
 /// <summary>
@@ -49,8 +51,13 @@ internal static class CallTable
 
         IEnumerable<string[]> Rows(IEnumerable<Operation<TInput, TOutput>> calls)
         {
-            var columns = calls.ToLookup(static call => call.Client, LinesOf);
-            for (var row = 0; row < clients.Max(client => columns[client].Count()); row++)
+            var columns = Array.ConvertAll(clients, client =>
+                Repeats
+                    .Fold(calls.Where(call => call.Client == client), static call => ValueText.Of(call.Input), TextOf)
+                    .Select(LinesOf)
+                    .ToList()
+            );
+            for (var row = 0; row < clients.Max(client => columns[client].Count); row++)
             {
                 var cells = Array.ConvertAll(clients, client => columns[client].ElementAtOrDefault(row) ?? []);
                 for (var line = 0; line < cells.Max(static cell => cell.Count); line++)
@@ -61,10 +68,12 @@ internal static class CallTable
         }
     }
 
+    private static string TextOf<TInput, TOutput>(Operation<TInput, TOutput> call) =>
+        call.Returned == long.MaxValue ? $"{ValueText.Of(call.Input)} (has not returned)" : call.ToString();
+
     /// <summary>The text of a call, wrapped at spaces where it has some. Later lines are indented.</summary>
-    private static List<string> LinesOf<TInput, TOutput>(Operation<TInput, TOutput> call)
+    private static List<string> LinesOf(string text)
     {
-        var text = call.Returned == long.MaxValue ? $"{ValueText.Of(call.Input)} (has not returned)" : call.ToString();
         var lines = new List<string>();
         while (text.Length > CellCharsMax)
         {

@@ -1,6 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Wetware.Core;
+using Wetware.Linearizability.Reports;
 
 namespace Wetware.Linearizability.Fuzzing;
 
@@ -132,7 +133,8 @@ internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Cli
             '\n',
             from part in parts
             where part.Calls.Length > 0
-            select $"  {part.Name}: {string.Join("; ", part.Calls.Select(static call => ValueText.Of(call)))}"
+            let calls = part.Calls.Select(static call => ValueText.Of(call))
+            select $"  {part.Name}: {string.Join("; ", Repeats.Fold(calls, static call => call, static call => call))}"
         );
     }
 

@@ -22,11 +22,12 @@ internal sealed record Interleaving(List<Interleaving.Row> Rows, bool IsComplete
         var at = 0;
         for (var turns = 0; at < Rows.Count && turns < TurnsMax; turns++)
         {
-            var turn = Rows.Skip(at).TakeWhile(row => row.Thread == Rows[at].Thread).Select(TextOf).ToArray();
+            var rows = Rows.Skip(at).TakeWhile(row => row.Thread == Rows[at].Thread).ToArray();
+            var turn = Repeats.Fold(rows, static row => row.Call, TextOf).ToArray();
             var kept =
                 turn.Length > 3 * EdgeRows ? [.. turn[..EdgeRows], $"  ({turn.Length - (2 * EdgeRows)} more)", .. turn[^EdgeRows..]] : turn;
             text.Append("\n  ").Append(Rows[at].Thread).Append("\n    ").AppendJoin("\n    ", kept);
-            at += turn.Length;
+            at += rows.Length;
         }
 
         return text.Append(IsComplete && at == Rows.Count ? "" : "\n  (and so on)").ToString();
@@ -44,5 +45,9 @@ internal sealed record Interleaving(List<Interleaving.Row> Rows, bool IsComplete
     /// <param name="Place">The file and the line, or else the method; empty for the start and the end of a call.</param>
     /// <param name="Action">What happens.</param>
     /// <param name="Source">The text of that line, if its file is on this computer.</param>
-    public sealed record Row(string Thread, string Place, string Action, string Source);
+    public sealed record Row(string Thread, string Place, string Action, string Source)
+    {
+        /// <summary>The call without its result, if the row shows a whole call; otherwise null.</summary>
+        public string? Call { get; init; }
+    }
 }

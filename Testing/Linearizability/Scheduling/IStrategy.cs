@@ -3,6 +3,9 @@ namespace Wetware.Linearizability.Scheduling;
 /// <summary>Makes the choices of a <see cref="Scheduler"/>.</summary>
 internal interface IStrategy
 {
+    /// <summary>The overtaken tick that must not even begin before the timer which has overtaken it; null for none.</summary>
+    Overtaking? LateTick => null;
+
     /// <summary>Whether a thread that could continue is stopped before its next step.</summary>
     bool Preempts(ControlledThread thread);
 

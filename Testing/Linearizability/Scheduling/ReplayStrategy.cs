@@ -7,6 +7,8 @@ internal sealed class ReplayStrategy(Switch[] switches) : IStrategy
         .Where(static one => one.Idle == TimeSpan.Zero)
         .ToLookup(static one => (one.Activity, one.Step), static one => one.Target);
 
+    public Overtaking? LateTick { get; init; }
+
     public bool HasCrossing => Array.Exists(switches, static one => one.Idle == SkippedTime.Crossing);
 
     public bool Preempts(ControlledThread thread) => _targets.Contains((thread.Activity, thread.Steps));

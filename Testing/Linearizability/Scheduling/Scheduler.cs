@@ -66,6 +66,7 @@ internal sealed class Scheduler : IDisposable
     private static readonly TimeSpan s_restTimeMax = TimeSpan.FromMinutes(1);
 
     private readonly List<Carrier> _carriers = [];
+    private readonly BackgroundLoops _loops = new();
     private readonly Carrier _caller = new(-1);
     private readonly List<ControlledThread> _candidates = [];
     private readonly AsyncLocal<ControlledThread?> _origin;
@@ -112,6 +113,9 @@ internal sealed class Scheduler : IDisposable
     public bool AllowsIdleTime { get; set; }
 
     public SkippedTime Skipped { get; private set; }
+
+    /// <summary>Null if no timer has overtaken a tick in this run. At most one does.</summary>
+    public Overtaking? Overtaking { get; private set; }
 
     public IRunObserver? Observer { get; init; }
 
@@ -211,6 +215,8 @@ internal sealed class Scheduler : IDisposable
         _isTimeStopped = false;
         SetUp.End(Steps);
         Skipped = default;
+        Overtaking = null;
+        _loops.BeginRun();
         _clock.Steps = 0;
         _carriers.ForEach(static carrier => carrier.Assigned = null);
         Host = host;
@@ -718,7 +724,7 @@ internal sealed class Scheduler : IDisposable
     /// <summary>
     /// Whether time may jump to the next timer. It must not while work that another distant timer has started is still running. For
     /// example, a reply that is delayed by one second must finish before a five-second timeout that was already set. Callbacks of the same
-    /// periodic timer may overlap.
+    /// periodic timer may overlap, and a timer may overtake the last tick of <see cref="BackgroundLoops"/>.
     /// </summary>
     private bool MayJump(ControlledThread previous, Reason reason)
     {
@@ -727,11 +733,11 @@ internal sealed class Scheduler : IDisposable
             || IsFinished
             || _isTimeStopped
             || reason == Reason.Yielded
-            || Timers is not [{ IsGuard: false } next, ..]
+            || Timers is not [var next, ..]
             || next.Due - Host.Elapsed > JumpMax
             || _candidates.Contains(_clock)
-            || (reason == Reason.Preempted ? Holds(previous) : _candidates.Count == 0)
-            || _candidates.Exists(Holds)
+            || (reason == Reason.Blocked && _candidates.Count == 0)
+            || (IsHeldBack(previous, reason) && !MayOvertake(previous, reason))
         )
         {
             return false;
@@ -739,6 +745,12 @@ internal sealed class Scheduler : IDisposable
 
         _couldJump = true;
         return true;
+    }
+
+    /// <summary>Whether the next timer must wait for the threads that can run.</summary>
+    private bool IsHeldBack(ControlledThread previous, Reason reason)
+    {
+        return Timers[0].IsGuard || (reason == Reason.Preempted && Holds(previous)) || _candidates.Exists(Holds);
 
         bool Holds(ControlledThread thread) =>
             thread.IsDue
@@ -749,6 +761,12 @@ internal sealed class Scheduler : IDisposable
                 && Timers[0].Due - Timers[0].Length < cause.FiredAt
             );
     }
+
+    private bool MayOvertake(ControlledThread previous, Reason reason) =>
+        reason == Reason.Preempted
+        && (Overtaking ?? _strategy.LateTick) is null
+        && _loops.IsInLastTick(previous, Timers[0])
+        && _candidates.TrueForAll(thread => _loops.IsInLastTick(thread, Timers[0]));
 
     /// <summary>Lets time pass before a call. No timer becomes due by that: <see cref="Jump"/> has the rules for reaching one.</summary>
     private void Idle(ControlledThread thread)
@@ -788,6 +806,12 @@ internal sealed class Scheduler : IDisposable
             Note(previous, StepKind.Preemption);
         }
 
+        if (IsHeldBack(previous, reason))
+        {
+            var tick = _candidates.Append(previous).Select(static thread => thread.Cause!).MinBy(static cause => cause.FiredAt)!;
+            Overtaking = new(tick.FiredAt, tick.SwitchesBefore, Timers[0].Due);
+        }
+
         Switches.Add(new(previous.Activity, previous.Steps, Switch.Jump));
         Skipped = Skipped with { ToTimers = Skipped.ToTimers + Timers[0].Due - Host.Elapsed };
         return _clock;
@@ -819,6 +843,12 @@ internal sealed class Scheduler : IDisposable
     private void AdvanceClock()
     {
         Memory?.Flush();
+        while (_strategy.LateTick is { } late && Timers[0].Due >= late.Began && Timers[0].Due < late.Due)
+        {
+            Skipped = Skipped with { ToTimers = Skipped.ToTimers + late.Due - Timers[0].Due };
+            Timers[0].Postpone(late.Due + SkippedTime.Moment);
+        }
+
         if (Timers[0].Due - Host.Elapsed is { Ticks: > 0 } jump)
         {
             _slack -= jump <= _slack ? jump : TimeSpan.Zero;
@@ -832,6 +862,11 @@ internal sealed class Scheduler : IDisposable
             if (Skipped.Total > TimeSpan.Zero && _firing.IsTimeout)
             {
                 Skipped = Skipped with { HasTimedOut = true };
+            }
+
+            if (JumpMax > TimeSpan.Zero && Skipped.Total == TimeSpan.Zero)
+            {
+                _loops.OnFiring(Timers);
             }
 
             _firing.Fire();

@@ -14,11 +14,19 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
     /// </summary>
     private static readonly TimeSpan s_guardMin = TimeSpan.FromMinutes(1);
 
-    private SiteId _site;
     private TimeSpan _period;
     private bool _isDisposed;
     private int _callbacks;
     private TaskCompletionSource? _drained;
+
+    /// <summary>The place that has set it.</summary>
+    public SiteId Site { get; private set; }
+
+    /// <summary>The place of the timer that had woken the thread which set this one; null for none.</summary>
+    public SiteId? CauseSite { get; private set; }
+
+    /// <summary>The number of the run's switches when it fired last.</summary>
+    public int SwitchesBefore { get; private set; }
 
     public TimeSpan Due { get; private set; }
 
@@ -30,7 +38,7 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
 
     /// <summary>
     /// Whether the timer only guards against a hang. Time never jumps to such a timer: it fires only when no thread can run, or when it is
-    /// almost due.
+    /// almost due. A test's wait for a loop that goes on is the exception; see <see cref="BackgroundLoops"/>.
     /// </summary>
     public bool IsGuard { get; private set; }
 
@@ -38,7 +46,7 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
     public bool IsAwaited => role != TimerRole.Callback && _period <= TimeSpan.Zero;
 
     /// <summary>Whether it limits a wait, instead of starting work.</summary>
-    public bool IsTimeout => IsAwaited && scheduler.Observer?.IsOwnPause(_site) == false;
+    public bool IsTimeout => IsAwaited && scheduler.Observer?.IsOwnPause(Site) == false;
 
     /// <summary>The vector clock of the accesses that happen before the timer's callback.</summary>
     public VectorClock Clock { get; private set; }
@@ -57,13 +65,14 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
         {
             // A callback timer keeps the site (the place in the code) that first set it, because it starts the same work wherever it is set
             // again.
-            _site = role == TimerRole.Callback && _site != default ? _site : ControlledThread.Current.Site;
+            Site = role == TimerRole.Callback && Site != default ? Site : ControlledThread.Current.Site;
+            CauseSite = ControlledThread.Current.Cause?.Site;
             Clock = ControlledThread.Current.Clock;
             IsGuard =
                 role == TimerRole.Guard
                 || (role == TimerRole.Timeout && dueTime >= s_guardMin)
-                || (role != TimerRole.Callback && period <= TimeSpan.Zero && observer.IsInTest(_site));
-            observer.OnTimerSet(_site, role, isInReach: !IsGuard && dueTime <= scheduler.JumpMax);
+                || (role != TimerRole.Callback && period <= TimeSpan.Zero && observer.IsInTest(Site));
+            observer.OnTimerSet(Site, role, isInReach: !IsGuard && dueTime <= scheduler.JumpMax);
         }
 
         return true;
@@ -72,15 +81,18 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
     public void Fire()
     {
         FiredAt = scheduler.Host.Elapsed;
+        SwitchesBefore = scheduler.Switches.Count;
         Arm(_period > TimeSpan.Zero ? _period : Timeout.InfiniteTimeSpan);
         if (!IsTimeout)
         {
-            scheduler.FiredSites.Add(_site);
+            scheduler.FiredSites.Add(Site);
         }
 
-        scheduler.Observer?.OnTimerFired(_site);
+        scheduler.Observer?.OnTimerFired(Site);
         fire();
     }
+
+    public void Postpone(TimeSpan due) => Arm(due - scheduler.Host.Elapsed);
 
     public void Dispose()
     {

@@ -60,7 +60,10 @@ internal sealed record Site(string Action, string Method, string? File, int Line
 
         // Strip the interface's full name, which precedes the method's name in an explicit implementation.
         name = name[0] is '<' or '.' ? name : name.Split('.')[^1];
-        return $"{Plain(written.Split('.')[^1])}.{Plain(name)}";
+
+        // The name of a state machine in a constructor has "-ctor" for ".ctor".
+        name = Plain(name);
+        return $"{Plain(written.Split('.')[^1])}.{(name[0] == '-' ? $".{name[1..]}" : name)}";
     }
 
     /// <summary>A name that a method shares with its state machine, but not with the lambdas in it.</summary>
