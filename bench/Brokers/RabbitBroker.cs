@@ -52,6 +52,7 @@ internal sealed class RabbitBroker : IBroker
                 ["ERL_EPMD_ADDRESS"] = "127.0.0.1",
                 ["ERL_EPMD_PORT"] = mapper,
                 ["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}",
+                ["RABBITMQ_SCHEDULER_BIND_TYPE"] = "u",
                 ["RABBITMQ_ALLOW_INPUT"] = "1",
                 ["RABBITMQ_NODENAME"] = names[i],
                 ["RABBITMQ_NODE_IP_ADDRESS"] = "127.0.0.1",
