@@ -167,7 +167,8 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
         var written = $"the results before {_next} were written";
         var advice = Resumption switch
         {
-            Resumption.FromOffset => $"{written}; continue with: ww results {crawl} --from {_next}",
+            _ when failure.Reason == FailureReason.NotFound => "the output was not completed",
+            Resumption.FromOffset => $"{written}; keep your other options, and continue with: ww results {crawl} --from {_next}",
             Resumption.SameCommand => $"{written}; the same command continues there",
             _ => $"the output was not completed; 'ww crawl ls' shows whether crawl {crawl} continues",
         };

@@ -34,10 +34,14 @@ internal sealed class RowAudit
 
     private ulong _archived;
 
+    /// <summary>Whether the user has given <c>--extract-on</c>, and no URL has matched it yet.</summary>
+    private bool _lacksNamedPage;
+
     public RowAudit(CrawlOutput.Plan plan, EarlierRows? earlier, EarlierBodies? bodies)
     {
         (_rules, _fields, _earlier) = (plan.Rules, plan.Request.Extract.Names, earlier);
         _missing = new(plan.Request);
+        _lacksNamedPage = plan.Request.Extract.Pages.Count > 0;
         _totals = new(Row.NamesOf(_fields));
         _required = [.. Row.NamesOf(_fields).Index().Where(one => _rules.Required.Contains(one.Item)).Select(static one => one.Index)];
 
@@ -97,6 +101,7 @@ internal sealed class RowAudit
     {
         var rows = Row.Of(item, _fields);
         rows.ForEach(_totals.Add);
+        _lacksNamedPage = _lacksNamedPage && !_missing.IsNamed(item.Url) && !_missing.IsNamed(item.FinalUrl);
         var (entry, sum) = Judge(item, rows);
         entry = isLoginLost && entry is not null ? entry with { Kind = MissingKind.Login } : entry;
         _expected += rows.Count > 0 || entry is { IsLost: true } ? 1u : 0;
@@ -136,6 +141,11 @@ internal sealed class RowAudit
         if (_fields.Count > 0 && _totals is { Rows: > 0, HasValues: false } && !_rules.AcceptsAnyDrop)
         {
             Faults.Add("no row has any value (check --extract)");
+        }
+
+        if (_lacksNamedPage && _earlier is null && !_rules.AcceptsAnyDrop)
+        {
+            Faults.Add("no URL matches --extract-on");
         }
 
         var hasDropped = CheckDrop() && _rules.Drop is null;

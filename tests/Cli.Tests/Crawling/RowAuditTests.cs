@@ -252,6 +252,14 @@ public sealed class RowAuditTests : IDisposable
     }
 
     [Fact]
+    public void A_first_run_fails_if_no_URL_matches_the_pages_to_extract_from()
+    {
+        var list = Alias(Product(0), "/products") with { Items = [] };
+        Assert.Equal(["no URL matches --extract-on"], Audit([list], new()).Faults);
+        Assert.Empty(Audit([list, Product(1)], new()).Faults);
+    }
+
+    [Fact]
     public void A_collapse_fails_with_the_narrowest_advice() =>
         Assert.Equal(
             ["against the earlier file, the rows fell from 40 to 10 (--accept-drop 75% accepts this run)"],
