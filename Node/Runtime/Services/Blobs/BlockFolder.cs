@@ -84,7 +84,9 @@ internal sealed class BlockFolder(string path, long bytesMax)
         var blocks = Locked(() => Tree(root).All(_blocks.ContainsKey) ? Adopt(root) : throw Full());
         var syncs = blocks
             .Chunk(Math.Max(Limits.SyncsPerThreadMin, (blocks.Length + Limits.SyncThreadsMax - 1) / Limits.SyncThreadsMax))
-            .Select(share => Task.Factory.StartNew(() => Array.ForEach(share, Sync), default, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+            .Select(share =>
+                Task.Factory.StartNew(() => Array.ForEach(share, Sync), default, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            );
         Task.WhenAll(syncs).GetAwaiter().GetResult();
 
         Locked(() =>
