@@ -152,6 +152,20 @@ public sealed class ResultTests
     }
 
     [Fact]
+    public void Whether_a_call_returns_is_the_result_of_a_signal() =>
+        Assert.Empty(
+            Passes(
+                Linearizable
+                    .Of(static () => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))
+                    .Operation(static signal =>
+                    {
+                        signal.TrySetResult();
+                    })
+                    .Operation(static async signal => await signal.Task)
+            ).Unchecked
+        );
+
+    [Fact]
     public void All_cancellations_are_one_result() =>
         Passes(
             Linearizable

@@ -72,6 +72,9 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite, Accep
     /// <summary>The reads of the current run that could have been stale, each with the write that it would have missed.</summary>
     public IReadOnlyList<(SiteId Write, SiteId Read)> Candidates => _candidates;
 
+    /// <summary>Whether the current run gives one read an old value.</summary>
+    public bool IsStaleReplay => _chosen is not null;
+
     /// <summary>The flag of the first collection that the current run has used without a barrier; null for none.</summary>
     public (SiteId Write, SiteId Read)? FlagOfCollection { get; private set; }
 

@@ -127,7 +127,8 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
         + string.Concat(
             race.Accesses.Select(user => $"\n  {user.Thread.Name}: {sandbox.Find(user.Site)!.Action} at {sandbox.Find(user.Site)!.Place}")
         )
-        + (race.Accesses[0].Gap == GapKinds.None ? "\nhold one lock at each use, also at reads, or use a thread-safe type" : "");
+        + (race.Accesses[0].Gap == GapKinds.None ? "\n" : "\nunless it is documented as thread-safe, ")
+        + "hold one lock at each use, also at reads, or use a thread-safe type";
 
     public string Describe(Hang hang)
     {

@@ -34,6 +34,9 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
     private int _nodes;
     private int _undecided;
 
+    /// <summary>Whether a call has rightly waited for ever. For a signal or an event, whether a call returns is its result.</summary>
+    private bool _hasWaited;
+
     /// <param name="test">The operations.</param>
     /// <param name="reader">Has made the results.</param>
     /// <param name="runAlone">Runs the class with one thread.</param>
@@ -52,7 +55,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
         {
             _runs.PauseGap,
             _undecided == 0 ? null : new(GapKinds.UndecidedHistory, $"{_undecided} runs"),
-            _hasInvariant || Array.Exists(_tallies, static one => one.HasResult)
+            _hasInvariant || _hasWaited || Array.Exists(_tallies, static one => one.HasResult)
                 ? null
                 : new(GapKinds.UncomparedResult, "no operation returns a value, so only an assertion can show a lost update")
                 {
@@ -101,7 +104,12 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
         );
     }
 
-    public bool ExplainsHang(Call[] history) => Array.Exists(history, static one => !one.IsKnown) && Refute(history) is null;
+    public bool ExplainsHang(Call[] history)
+    {
+        var explains = Array.Exists(history, static one => !one.IsKnown) && Refute(history) is null;
+        _hasWaited |= explains;
+        return explains;
+    }
 
     /// <summary>
     /// For each instance in a result, the position of the first call that has given it at the same path. For a member, that must be a call of

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Wetware.Linearizability.Barriers;
+using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Tests.Subjects;
 
@@ -29,7 +31,13 @@ internal sealed class Witness(Subject subject)
     private static ConcurrentQueue<Call> Begin(object witness)
     {
         var calls = new ConcurrentQueue<Call>();
-        ((Witness)witness)._instances.Enqueue(calls);
+
+        // A replay with a stale read is meant to go wrong. The tests of planted races accept that finding, and search on.
+        if (ControlledThread.Current?.Scheduler.Memory is not BarrierDetector { IsStaleReplay: true })
+        {
+            ((Witness)witness)._instances.Enqueue(calls);
+        }
+
         return calls;
     }
 
