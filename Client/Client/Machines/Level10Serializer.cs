@@ -4,6 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using Wetware.Client.Serialization;
 using Wetware.Client.Serialization.Messages;
 using Wetware.Client.Serialization.Released;
+using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
@@ -16,7 +17,7 @@ namespace Wetware.Client;
 /// <param name="types">The settings, with their whole contracts.</param>
 /// <param name="use">What the values are for.</param>
 /// <param name="log">Is told of what they lose.</param>
-/// <param name="isQuery">Whether they are queries or answers. A query has no effect, so an answer whose copy differs is refused.</param>
+/// <param name="isQuery">Whether they are queries or answers. A query has no effect, so an answer that level 11 refuses too is refused.</param>
 internal sealed class Level10Serializer<T>(PayloadJson types, JsonUse use, LossLog log, bool isQuery = false) : IPayloadSerializer<T>
 {
     /// <summary>
@@ -56,20 +57,43 @@ internal sealed class Level10Serializer<T>(PayloadJson types, JsonUse use, LossL
     {
         var json = Json.ForOwnTypeOf(value);
         var names = use == JsonUse.Message ? null : json.Enums;
-        WriteAnyway(json, value, output, names);
+        try
+        {
+            WriteAnyway(json, value, output, names);
+        }
+        catch (WetwareException) when (isQuery)
+        {
+            if (FindRefusal(value) is not null)
+            {
+                throw;
+            }
+
+            json.Write(value, output, names, isChecked: false);
+        }
 
         // The warning gives the developer time for the remedy.
+        if (FindRefusal(value) is { } refusal)
+        {
+            log.Warn($"{MessageJson.Explain(refusal)}. From cluster level 11 on, such a value is refused");
+        }
+    }
+
+    private Exception? FindRefusal(T value)
+    {
         var unused = PooledBuffer.Rent();
         try
         {
             types.MessagesOf(typeof(T))!.ForOwnTypeOf(value).Write(value, unused, names: null);
+            return null;
         }
         catch (Exception refusal) when (refusal is not OutOfMemoryException)
         {
-            log.Warn($"{MessageJson.Explain(refusal)}. From cluster level 11 on, such a value is refused");
+            return refusal;
         }
-
-        unused.Return();
+        finally
+        {
+            unused.Return();
+        }
     }
 
     private JsonPayloadSerializer<T> ReaderWith(RenameRule renames) =>

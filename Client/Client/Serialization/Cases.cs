@@ -162,10 +162,10 @@ internal sealed class Cases
             _ => false,
         };
 
-    /// <summary>Whether an object is a collection with an id, such as <c>{"$id":"1","$values":[]}</c>.</summary>
+    /// <summary>Whether an object is a collection with an id or a number, such as <c>{"$id":"1","$values":[]}</c>.</summary>
     private static bool HasValues(Utf8JsonReader reader) =>
         reader.Read()
-        && reader.ValueSpan.SequenceEqual("$id"u8)
+        && (reader.ValueSpan.SequenceEqual("$id"u8) || reader.ValueSpan.SequenceEqual("ww:shared"u8))
         && reader.TrySkip()
         && reader.Read()
         && reader.ValueSpan.SequenceEqual("$values"u8);

@@ -26,7 +26,8 @@ internal static class Comparers
     public static bool CanHave(Shape shape) =>
         shape.Kind == ShapeKind.Dictionary
         || shape.ComparerProperty is not null
-        || Declarations.Is(shape.Type, typeof(ISet<>), typeof(IReadOnlySet<>), typeof(ICollection<>));
+        || Declarations.Is(shape.Type, typeof(ISet<>), typeof(IReadOnlySet<>), typeof(ICollection<>))
+        || shape is { IsLevel10: false, Type.Name: "IImmutableSet`1" };
 
     /// <summary>Like <see cref="CanHave"/>, also for the items, and for a set behind an interface whose reader makes a list.</summary>
     public static bool MayHave(Shape shape) =>

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Wetware.Client.Serialization;
 
@@ -16,6 +17,9 @@ internal sealed class FieldComparison(bool isState)
 {
     private readonly Dictionary<object, object> _copies = [with(ReferenceEqualityComparer.Instance)];
 
+    // The JSON nodes within which the state refers to another.
+    private HashSet<object>? _parents;
+
     /// <summary>Returns null if nothing differs.</summary>
     public Loss? Compare(Shape declared, object? value, object? copy)
     {
@@ -29,30 +33,44 @@ internal sealed class FieldComparison(bool isState)
             return null;
         }
 
-        if (declared.Kind == ShapeKind.Leaf)
+        var isStrict = isState && !declared.IsLevel10;
+        if (declared.Kind == ShapeKind.Leaf && !(isStrict && SharedArrays.CanChange(value!) && declared.Cases.Parts is []))
         {
             return CompareLeaves(declared, value!, copy!);
         }
 
         RuntimeHelpers.EnsureSufficientExecutionStack();
-        if (SharedReferences.IdentityOf(value!) is { } identity && !_copies.TryAdd(identity, Items.Unwrap(copy)!))
+        var (source, copied) = isStrict ? (Items.SourceOf(value!), Items.SourceOf(copy!)) : (value!, Items.Unwrap(copy)!);
+        var identity = isStrict && SharedArrays.CanChange(source) ? source : SharedReferences.IdentityOf(source);
+        if (identity is not null && !_copies.TryAdd(identity, copied))
         {
-            if (ReferenceEquals(_copies[identity], Items.Unwrap(copy)))
+            if (ReferenceEquals(_copies[identity], copied))
             {
                 return null;
             }
 
             if (isState)
             {
-                return new(
-                    "is the same object as another member, and would come back as a copy",
-                    "keep it in one member, and compute the other"
-                );
+                return Loss.OfSharing;
             }
+        }
+
+        if (isStrict && source is JsonNode node && Overlaps(node))
+        {
+            return Loss.OfSharing;
+        }
+
+        if (isStrict && declared.HasItems && Items.IsLive(source) && source.GetType() != copied.GetType())
+        {
+            return new(
+                "is a view or a query of another collection, and would come back as a copy",
+                "compute it in a getter, or call ToList"
+            );
         }
 
         return declared switch
         {
+            { Kind: ShapeKind.Leaf } => CompareLeaves(declared, value!, copy!),
             { HasItems: true } => CompareCollections(declared, value!, copy!),
             { IsUnion: true } => CompareUnions(declared, value!, copy!),
             { Kind: ShapeKind.Object } => CompareObjects(declared, value!, copy!),
@@ -68,6 +86,22 @@ internal sealed class FieldComparison(bool isState)
     private static bool IsAbsent(object? value) => value is null || Items.IsUnassigned(value);
 
     private static bool IsUnordered(object items) => items.GetType().Name is "ImmutableHashSet`1" or "ConcurrentBag`1";
+
+    /// <summary>Whether a node is a part of one that has been compared, or has such a part.</summary>
+    private bool Overlaps(JsonNode node)
+    {
+        _parents ??= [with(ReferenceEqualityComparer.Instance)];
+        for (var parent = node.Parent; parent is not null; parent = parent.Parent)
+        {
+            _parents.Add(parent);
+            if (_copies.ContainsKey(parent))
+            {
+                return true;
+            }
+        }
+
+        return _parents.Contains(node);
+    }
 
     private Loss? CompareLeaves(Shape shape, object value, object copy)
     {

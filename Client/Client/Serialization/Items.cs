@@ -36,6 +36,11 @@ internal static class Items
     /// <summary>Whether it computes its items as it is enumerated, like an iterator.</summary>
     public static bool IsQuery(object items) => items is IEnumerator || items.GetType().Namespace == "System.Linq";
 
+    /// <summary>Whether it shows the later changes of a collection that it does not wrap, as a query or the keys of a dictionary do.</summary>
+    public static bool IsLive(object items) =>
+        IsQuery(items)
+        || items.GetType() is { IsNested: true, Namespace: "System.Collections.Generic" or "System.Collections.ObjectModel" };
+
     /// <summary>Whether it is the default of an immutable array, which stands for null, and cannot be enumerated.</summary>
     public static bool IsUnassigned(object? value) =>
         value is ValueType and IEnumerable && IsImmutable(value.GetType()) && value.Equals(Declarations.DefaultOf(value.GetType()));

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Wetware.Client.Serialization;
 
 /// <summary>What a value would lose on its way through JSON.</summary>
@@ -15,6 +17,9 @@ internal sealed record Loss(string Problem, string Remedy)
             "would come back with another value",
             $"make it a public auto-property that no constructor changes, or mark it with [JsonIgnore] if it holds no data, or {AddConverter} for its class"
         );
+
+    public static Loss OfSharing { get; } =
+        new("is the same object as another member, and would come back as a copy", "keep it in one member, and compute the other");
 
     public static Loss OfComparer { get; } =
         new(
@@ -42,7 +47,7 @@ internal sealed record Loss(string Problem, string Remedy)
         );
     }
 
-    /// <summary>Gives the remedy for a member whose field is behind an override or a hand-written getter.</summary>
+    /// <summary>Gives the remedy for a member whose field is behind an override or a hand-written getter, or which its reader changes.</summary>
     public Loss Advise(Shape owner, Member member) =>
         member switch
         {
@@ -54,6 +59,14 @@ internal sealed record Loss(string Problem, string Remedy)
             {
                 Remedy =
                     $"mark {field.Name} with [JsonInclude, JsonPropertyName(\"{member.Name}\")] and {member.SourceName} with [JsonIgnore], or {Remedy}",
+            },
+            _ when this == OfValue && owner.Of(member.Type).HasItems && owner.Populates(member) => this with
+            {
+                Remedy = "remove JsonObjectCreationHandling.Populate, which adds to its initial items, or let it start empty",
+            },
+            { IsAutomatic: true } when this == OfValue && owner.Type.IsAssignableTo(typeof(IJsonOnDeserialized)) => this with
+            {
+                Remedy = "let OnDeserialized change only members with [JsonIgnore]",
             },
             _ => this,
         };

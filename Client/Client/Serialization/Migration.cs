@@ -38,7 +38,7 @@ internal abstract class Migration(EnumNames enums)
         return bytes.WrittenSpan;
     }
 
-    protected void Write(JsonElement json, Shape? shape)
+    protected virtual void Write(JsonElement json, Shape? shape)
     {
         if (shape is { Cases.Parts.Length: > 0 })
         {

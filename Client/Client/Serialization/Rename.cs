@@ -26,6 +26,7 @@ internal sealed record Rename(Shape Shape, string Gone, Member Added)
         return new(
             $"{Shape.Name}.{gone} is gone and {Shape.Name}.{Added.SourceName} is new. For a rename, mark {Added.SourceName} with "
                 + $"[JsonPropertyName(\"{gone}\")]. To drop the data, keep a member {gone} with [JsonIgnore]"
+                + (Shape.ExtensionData is null ? "" : $". If it is extension data, give {Added.SourceName} a default, or make it nullable")
         );
     }
 }

@@ -212,12 +212,23 @@ internal sealed class Shape
     /// <summary>Whether the type has other fields than those of some members, such as ignored ones.</summary>
     public bool HasFieldsBeside(Member[] members) => Fields.Except(members.Select(static one => one.Field)).Any();
 
+    /// <summary>Whether the application has asked System.Text.Json to fill the initial value of a member.</summary>
+    public bool Populates(Member member) =>
+        (
+            member.Property?.ObjectCreationHandling
+            ?? Info!.PreferredPropertyObjectCreationHandling
+            ?? Info.Options.PreferredObjectCreationHandling
+        ) == JsonObjectCreationHandling.Populate;
+
     /// <summary>Whether the type knows a name in JSON, if only as a computed or ignored member.</summary>
     public bool Declares(string name) =>
         Ignores(name) || Array.Exists(Members, one => name.Equals(one.Name, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Whether the application drops the JSON of a name on purpose, or takes each name as extension data.</summary>
-    public bool Ignores(string name) => ExtensionData is not null || IgnoredNames.Contains(name);
+    public bool Ignores(string name) => ExtensionData is not null || HasIgnored(name);
+
+    /// <summary>Whether a member of that name is marked as ignored.</summary>
+    public bool HasIgnored(string name) => IgnoredNames.Contains(name);
 
     private IEnumerable<Shape> PartsOf(IEnumerable<Type> members, bool isClosed = false) =>
         Kind switch

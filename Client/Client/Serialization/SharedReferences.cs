@@ -9,25 +9,32 @@ internal sealed class SharedReferences
     private readonly Stack<(Shape Shape, object Value)> _open = new();
     private readonly Dictionary<Type, Parts> _parts = [];
 
+    private readonly bool _keepsArrays;
+    private readonly Dictionary<object, int>? _arrays;
+
     // Each item of a collection takes at least a byte of JSON.
     private long _itemsLeft;
     private bool _isFound;
 
-    private SharedReferences(long bytesMax) => _itemsLeft = bytesMax;
+    private SharedReferences(long bytesMax, bool keepsArrays, Dictionary<object, int>? arrays) =>
+        (_itemsLeft, _keepsArrays, _arrays) = (bytesMax, keepsArrays, arrays);
 
     /// <summary>
-    /// Returns the object whose identity a snapshot keeps for a value; null if it keeps none. System.Text.Json gives no id to arrays and
-    /// immutable collections.
+    /// Returns the object whose identity System.Text.Json keeps for a value; null if it keeps none, as for arrays and immutable collections.
     /// </summary>
     public static object? IdentityOf(object value) =>
         Items.Unwrap(value) is { } inner and not (Array or ValueType or string) && !Items.IsImmutable(inner.GetType()) ? inner : null;
 
     /// <summary>Returns null as soon as it is certain that the JSON would have more than some bytes.</summary>
-    public static bool? AreIn(Shape root, object? state, long bytesMax)
+    /// <param name="root">The type of the state.</param>
+    /// <param name="state">The state.</param>
+    /// <param name="bytesMax">Those bytes.</param>
+    /// <param name="arrays">Receives a number for each of the <see cref="SharedArrays"/>; null if the type declares none.</param>
+    public static bool? AreIn(Shape root, object? state, long bytesMax, Dictionary<object, int>? arrays)
     {
-        var walk = new SharedReferences(bytesMax);
+        var walk = new SharedReferences(bytesMax, keepsArrays: !root.IsLevel10, arrays);
         walk.Visit(root, state);
-        while (!walk._isFound && walk._itemsLeft >= 0 && walk._open.TryPop(out var next))
+        while ((!walk._isFound || arrays is not null) && walk._itemsLeft >= 0 && walk._open.TryPop(out var next))
         {
             if (next.Shape.HasItems)
             {
@@ -46,13 +53,25 @@ internal sealed class SharedReferences
         return walk._itemsLeft < 0 ? null : walk._isFound;
     }
 
-    private static bool IsPlain(Shape shape) => shape is { Kind: ShapeKind.Leaf, Cases.Parts: [] };
+    private static bool IsPlain(Shape shape) => shape is { Kind: ShapeKind.Leaf, Cases.Parts: [] } && !SharedArrays.Converts(shape.Type);
 
     private void Visit(Shape shape, object? value)
     {
         if (value is not null && shape.Cases.Parts.Length > 0)
         {
             _open.Push((shape, value));
+            return;
+        }
+
+        if (
+            _keepsArrays
+            && (shape.HasItems ? Items.Unwrap(value) : value) is { } array
+            && SharedArrays.CanChange(array)
+            && !_seen.Add(array)
+        )
+        {
+            _isFound = true;
+            _arrays?.TryAdd(array, _arrays.Count + 1);
             return;
         }
 

@@ -143,10 +143,6 @@ internal static class TypeReview
             return true;
         }
 
-        var handling = member.Property?.ObjectCreationHandling
-            ?? owner.Info!.PreferredPropertyObjectCreationHandling
-            ?? owner.Info.Options.PreferredObjectCreationHandling;
-        return member.Role != MemberRole.Computed
-            && (!IsGuarded(owner, member) || handling == JsonObjectCreationHandling.Populate || !owner.Sent.Contains(member));
+        return member.Role != MemberRole.Computed && (!IsGuarded(owner, member) || owner.Populates(member) || !owner.Sent.Contains(member));
     }
 }

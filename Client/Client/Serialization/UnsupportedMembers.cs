@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Diagnostics;
+using System.Text.Json;
 
 namespace Wetware.Client.Serialization;
 
@@ -59,6 +60,11 @@ internal sealed class UnsupportedMembers(bool isState)
         if (Items.IsUnassigned(value))
         {
             return new("is a default ImmutableArray, which JSON cannot write", "give it the initial value []");
+        }
+
+        if (value is JsonElement { ValueKind: JsonValueKind.Undefined } && !declared.IsLevel10)
+        {
+            return new("is a default JsonElement, which JSON cannot write", "declare it as a JsonElement?, and set it to null");
         }
 
         if (value is null || _open.Count > DepthMax || declared is { Kind: ShapeKind.Leaf, Cases.Parts: [] })

@@ -46,6 +46,16 @@ public sealed class StateCopyTests
         Refuses(new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase), static all => [with(all)], "another comparer");
         var twice = new Counter();
         Refuses(new List<Counter> { twice, twice }, static _ => [new(), new()], "the same object as another member");
+        byte[] bytes = [1];
+        Refuses(
+            new List<byte[]> { bytes, bytes },
+            static _ =>
+                [
+                    [1],
+                    [1],
+                ],
+            "the same object as another member"
+        );
     }
 
     [Fact]

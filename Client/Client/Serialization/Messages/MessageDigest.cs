@@ -26,6 +26,9 @@ internal sealed class MessageDigest
         Flags = EnumNames.Describe(EnumNames.Among(all, areFlags: true)) is [_, ..] flags ? JsonDigest.Hash(flags) : 0;
         // Release 0.9 has also written some members that the attribute of their class skips.
         Format = _rootId + (ulong)all.Sum(static shape => shape.Members.Count(static one => one.IsOneWay != one.WasOneWay));
+
+        // It has written neither the name of a subclass nor that of a set's comparer before a remedy gave them one.
+        Format += (ulong)all.Sum(static shape => shape.Sent.Count(one => MayNameComparer(shape.Of(one.Type))) + CountNamed(shape));
         foreach (var slot in all.Where(static one => one.Kind == ShapeKind.Object).SelectMany(static one => one.Layout.Slots))
         {
             Schema += slot.Initial is null ? 0 : slot.Id;
@@ -51,6 +54,12 @@ internal sealed class MessageDigest
         var reader = Layout.Open(json);
         Add(ref summary, ref reader, _root, _rootId + JsonDigest.Hash(queue), (ulong)place);
     }
+
+    private static bool MayNameComparer(Shape type) =>
+        type.Kind == ShapeKind.Collection && Comparers.CanHave(type) && type.Item.Type == typeof(string);
+
+    private static int CountNamed(Shape shape) =>
+        shape.Info?.PolymorphismOptions?.DerivedTypes.Count(static one => one.TypeDiscriminator is not null) ?? 0;
 
     /// <summary>A property that a subclass hides has had a name like <c>Base.Size</c>.</summary>
     private static bool MayHaveBeenPrivate(Member member) =>

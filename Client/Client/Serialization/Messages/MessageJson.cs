@@ -26,6 +26,9 @@ internal sealed class MessageJson
     private readonly bool _hasFloatsOrConverters;
     private readonly bool _isReadBack;
 
+    // Extension data takes a renamed member without an exception.
+    private readonly bool _hidesRenames;
+
     // For the type object, the types of the replies.
     private readonly ConcurrentDictionary<Type, MessageJson>? _actual;
 
@@ -53,6 +56,7 @@ internal sealed class MessageJson
         _isReadBack = Shape
             .InNewMessages()
             .Exists(part => TypeReview.NeedsReadBack(part) || (_isLevel10 && Array.Exists(part.Sent, static one => !one.IsAutomatic)));
+        _hidesRenames = !_isLevel10 && _parts.Exists(static one => one.ExtensionData is not null);
         Renames = new Renames(reading).Find;
         Enums = new(Shape, isStrict: !_isLevel10);
     }
@@ -138,7 +142,7 @@ internal sealed class MessageJson
         {
             _tolerantReadsLeft--;
         }
-        else if (Enums.Ending.Length == 0 || !json.EndsWith(Enums.Ending))
+        else if (!_hidesRenames && (Enums.Ending.Length == 0 || !json.EndsWith(Enums.Ending)))
         {
             try
             {

@@ -40,7 +40,7 @@ internal sealed class Renames(MessageContracts contracts)
             {
                 var name = reader.GetString()!;
                 found = Array.IndexOf(slots, layout.FindInAnyCase(name));
-                if (found < 0 && !layout.HandlesUnknown && !shape.Ignores(name))
+                if (found < 0 && (shape.ExtensionData is not null || !layout.HandlesUnknown) && !shape.HasIgnored(name))
                 {
                     gone ??= name;
                 }
@@ -102,6 +102,12 @@ internal sealed class Renames(MessageContracts contracts)
     private bool IsNeeded(ReadOnlySpan<byte> json, Shape shape, Layout.Slot slot)
     {
         var (member, type) = (slot.Member, shape.Of(slot.Member.StoredType));
+        if (shape.ExtensionData is not null && (member.IsOmittedIfEmpty || !member.IsAutomatic))
+        {
+            // This very type writes extension data without such a member.
+            return false;
+        }
+
         if (!slot.MayBeNeeded || shape.Construction.ParameterOf(member) is not null || type.Kind == ShapeKind.Object || type.HasTimes)
         {
             return slot.MayBeNeeded;

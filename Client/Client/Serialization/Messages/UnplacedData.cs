@@ -117,7 +117,7 @@ internal struct UnplacedData
             {
                 slot = layout.FindInAnyCase(other);
                 var isUnknown = slot is null && !layout.HandlesUnknown && !shape.Ignores(other);
-                isSuspect |= isUnknown;
+                isSuspect |= isUnknown || (slot is null && shape.ExtensionData is not null);
                 if (isUnknown && reader.TokenType != JsonTokenType.Null)
                 {
                     Add(other);

@@ -161,12 +161,22 @@ internal sealed class FieldRule
             else if (construction.IsBlankClass && (isIgnored ? !IsNullable(field) : Comparers.CanHave(_shape.Of(field.FieldType))))
             {
                 yield return $"{Declarations.PathOf(field)} needs its initial value, and no constructor takes only stored members; "
+                    + string.Concat(RetypeParameters(member).Take(1))
                     + $"give {_shape.Name} one without parameters, which can be private. {converter}";
             }
         }
 
-        static bool IsNullable(FieldInfo field) => new NullabilityInfoContext().Create(field).ReadState == NullabilityState.Nullable;
+        IEnumerable<string> RetypeParameters(Member? member) =>
+            from constructor in Declarations.OwnConstructorsOf(type)
+            from parameter in constructor.GetParameters()
+            where
+                member is not null
+                && Declarations.IsNamedAfter(member.SourceName, parameter.Name ?? "")
+                && !member.Type.IsAssignableTo(parameter.ParameterType)
+            select $"declare the parameter {parameter.Name} as {Declarations.SpellingOf(member!.Type)}, or ";
     }
+
+    private static bool IsNullable(FieldInfo field) => new NullabilityInfoContext().Create(field).ReadState == NullabilityState.Nullable;
 
     private string Explain(FieldInfo field)
     {
@@ -205,6 +215,10 @@ internal sealed class FieldRule
         );
         var isTaken = _shape.Info!.Properties.Any(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
         var include = isTaken ? $"[JsonInclude, JsonPropertyName(\"{field.DeclaringType.Name}.{name}\")]" : "[JsonInclude]";
-        return $"{problem}; {mark} with {include}, {OrIgnore}. {string.Concat(ifShown)}{converter}";
+        var initial =
+            RuntimeFeature.IsDynamicCodeSupported && _shape.Construction.IsBlankClass && !IsNullable(field)
+                ? $"For JSON that lacks it, also give {_shape.Name} a constructor without parameters, which can be private. "
+                : "";
+        return $"{problem}; {mark} with {include}, {OrIgnore}. {string.Concat(ifShown)}{initial}{converter}";
     }
 }

@@ -16,6 +16,7 @@ namespace Wetware.Client.Serialization.Snapshots;
 internal sealed class CopyCheck
 {
     private const string Differs = " has another value in the copy";
+    private const string IsSplit = " is the same object as another member, but not in the copy";
     private const string IsShared = " can change, and is the same object in the copy";
 
     private readonly Shape _root;
@@ -70,6 +71,11 @@ internal sealed class CopyCheck
             return IsShared;
         }
 
+        if (!_root.IsLevel10 && SharedArrays.CanChange(value) && !_copies.TryAdd(value, copy))
+        {
+            return ReferenceEquals(_copies[value], copy) ? null : IsSplit;
+        }
+
         if (type.IsLeaf)
         {
             return value.Equals(copy) || (type.Shape.TextOf(value) is { } text && text == type.Shape.TextOf(copy)) ? null : Differs;
@@ -77,7 +83,7 @@ internal sealed class CopyCheck
 
         if (type.HasIdentity && !_copies.TryAdd(value, copy))
         {
-            return ReferenceEquals(_copies[value], copy) ? null : " is the same object as another member, but not in the copy";
+            return ReferenceEquals(_copies[value], copy) ? null : IsSplit;
         }
 
         RuntimeHelpers.EnsureSufficientExecutionStack();

@@ -24,6 +24,7 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
     public const string FieldSuffix = ":field";
 
     private readonly Conversions _conversions = new(keepsIdentity: true);
+    private SharedArrays? _arrays;
 
     public Shapes Shapes => shapes;
 
@@ -35,6 +36,11 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
 
     /// <summary>For a state with shared references.</summary>
     public JsonSerializerOptions Graphs => field ??= OptionsWith(ReferenceHandler.Preserve);
+
+    /// <summary>For a state with shared arrays, between <see cref="SharedArrays.Enter"/> and the end of that scope.</summary>
+    public JsonSerializerOptions GraphsWithArrays => field ??= OptionsWith(Arrays.References);
+
+    public SharedArrays Arrays => LazyInitializer.EnsureInitialized(ref _arrays, () => new(shapes, Trees));
 
     /// <summary>
     /// The names and types that decide how a snapshot is read. A subclass counts if it is not stored under the name of its class, because
@@ -65,6 +71,11 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
         if (references is not null)
         {
             options.Converters.Insert(0, new WithoutIds(shapes.Registered, Trees));
+        }
+
+        if (references is not null && references != ReferenceHandler.Preserve)
+        {
+            options.Converters.Insert(0, Arrays);
         }
 
         options.MakeReadOnly();
@@ -175,6 +186,12 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
         if (property!.IsExtensionData)
         {
             return property;
+        }
+
+        if (property.Options.Converters is [SharedArrays, ..] && written.IsArray)
+        {
+            // System.Text.Json allows it only with its own converters.
+            property.NumberHandling = null;
         }
 
         property.IsRequired = false;

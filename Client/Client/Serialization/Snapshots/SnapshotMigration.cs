@@ -35,6 +35,28 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
         return Run(json, root);
     }
 
+    /// <summary>A shared array keeps its number, unless it has become another collection.</summary>
+    protected override void Write(JsonElement json, Shape? shape)
+    {
+        if (options.Converters is not [SharedArrays, ..] || TextOf(json, SharedArrays.Number) is not { } number)
+        {
+            base.Write(json, shape);
+        }
+        else if (shape is not null && (SharedArrays.Converts(shape.Type) || shape.Cases.Parts.Length > 0))
+        {
+            Output.WriteStartObject();
+            Output.WritePropertyName(SharedArrays.Number);
+            Output.WriteRawValue(number);
+            Output.WritePropertyName(SharedArrays.Values);
+            base.Write(json.GetProperty(SharedArrays.Values), shape);
+            Output.WriteEndObject();
+        }
+        else
+        {
+            base.Write(json.GetProperty(SharedArrays.Values), shape);
+        }
+    }
+
     protected override Shape ItemOf(Shape collection) => collection.Of(Items.StoredSurrogateOf(collection) ?? collection.Type).Item;
 
     /// <summary>Writes a shared object at the first place that this build reads, and a reference at each later one.</summary>
@@ -224,6 +246,16 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
         var known = Array.Find(shape.Members, one => IsSame(gone.Name, one.Name));
         if (shape.Ignores(gone.Name))
         {
+            if (
+                !shape.IsLevel10
+                && !shape.HasIgnored(gone.Name)
+                && !IsEmpty(gone.Value)
+                && Array.Find(shape.Stored, IsLeftEmpty) is { } empty
+            )
+            {
+                throw new Rename(shape, gone.Name, empty).ToException();
+            }
+
             // Extension data takes it.
             if (shape.ExtensionData is not null)
             {
@@ -267,6 +299,15 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
         {
             _unplaced.TryAdd((shape, gone.Name), $"{Path}.{gone.Name}");
         }
+
+        // Extension data is unknown by design, so it counts only beside a new member that is neither nullable nor has a default.
+        bool IsLeftEmpty(Member member) =>
+            member is { IsAutomatic: true, Property: { IsGetNullable: false, IsExtensionData: false } }
+            && Lacks(json, shape, member)
+            && shape.Of(member.StoredType) is var type
+            && shape.Construction.ParameterOf(member) is not { HasDefaultValue: true }
+            && (!shape.Behavior.HasInitial(member) || type.TextOf(shape.Behavior.InitialOf(member)) is "\"\"" or "[]" or "{}")
+            && CanHold(type, gone.Value);
     }
 
     private void RefuseBaseClass(string gone, Shape shape)

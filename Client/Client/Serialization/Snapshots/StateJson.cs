@@ -16,6 +16,7 @@ internal sealed class StateJson
 
     private const string Tree = "tree";
     private const string Graph = "graph";
+    private const string GraphWithArrays = "arrays";
 
     private readonly SnapshotContracts _contracts;
     private readonly Type _type;
@@ -24,6 +25,7 @@ internal sealed class StateJson
     private readonly string _enums;
     private readonly Type[] _flags;
     private readonly bool _isClosed;
+    private readonly bool _keepsArrays;
 
     /// <param name="contracts">The contracts.</param>
     /// <param name="type">The type of the state.</param>
@@ -35,6 +37,7 @@ internal sealed class StateJson
         _type = type;
         Shape = contracts.Shapes.Of(type);
         _parts = Shape.InSnapshots();
+        _keepsArrays = isClosed && _parts.Exists(static one => SharedArrays.Converts(one.Type));
         _schema = TypeReview.SchemaOf(_parts, SnapshotContracts.SchemaOf).ToString("x", CultureInfo.InvariantCulture);
         _flags = [.. EnumNames.Among(isClosed ? _parts : [], areFlags: true)];
         _enums = EnumNames.Describe(EnumNames.Among(_parts).Concat(_flags)) + EnumNames.DescribeClasses(_parts);
@@ -62,9 +65,11 @@ internal sealed class StateJson
         using var scope = PendingValues.Current.Enter();
         var (layout, schema, enums) = ReadFirstLine(input);
         var names = new EnumNames(enums, _parts, _isClosed);
+        var options = OptionsOf(_contracts, layout);
+        using var ids = layout == GraphWithArrays ? _contracts.Arrays.Enter() : null;
         return schema == _schema && !Array.Exists(_flags, names.Differs)
-            ? JsonSerializer.Deserialize(input, OptionsOf(layout).GetTypeInfo(_type))
-            : Migrate(input, OptionsOf(layout), new(names, OptionsOf(layout), hasComputed: false), log);
+            ? JsonSerializer.Deserialize(input, options.GetTypeInfo(_type))
+            : Migrate(input, options, new(names, options, hasComputed: false), log);
     }
 
     /// <summary>Reads a snapshot from below cluster level 9 that a build with other types has written.</summary>
@@ -118,7 +123,8 @@ internal sealed class StateJson
             line.Add((byte)next);
         }
 
-        return Encoding.UTF8.GetString([.. line]).Split(' ', 3) is [(Tree or Graph) and var layout, var schema, var enums]
+        return
+            Encoding.UTF8.GetString([.. line]).Split(' ', 3) is [(Tree or Graph or GraphWithArrays) and var layout, var schema, var enums]
             ? (layout, schema, enums)
             : throw new InvalidDataException("the format of the state is unknown");
     }
@@ -126,14 +132,18 @@ internal sealed class StateJson
     /// <summary>Returns false, and writes nothing, if the number of items alone shows that the state exceeds a size.</summary>
     private bool TrySave(Stream output, object? state, long bytesMax)
     {
-        if (SharedReferences.AreIn(Shape, state, bytesMax) is not { } isGraph)
+        Dictionary<object, int>? arrays = _keepsArrays ? new(ReferenceEqualityComparer.Instance) : null;
+        if (SharedReferences.AreIn(Shape, state, bytesMax, arrays) is not { } isGraph)
         {
             return false;
         }
 
         var layout = isGraph ? Graph : Tree;
+        layout = arrays?.Count > 0 ? GraphWithArrays : layout;
+        var writing = _contracts.Writing;
+        using var ids = layout == GraphWithArrays ? writing.Arrays.Enter(arrays) : null;
         output.Write(Encoding.UTF8.GetBytes($"{(char)Mark}{layout} {_schema} {_enums}\n"));
-        JsonSerializer.Serialize(output, state, (isGraph ? _contracts.Writing.Graphs : _contracts.Writing.Trees).GetTypeInfo(_type));
+        JsonSerializer.Serialize(output, state, OptionsOf(writing, layout).GetTypeInfo(_type));
         return true;
     }
 
@@ -156,6 +166,8 @@ internal sealed class StateJson
 
     private object? ReadRewritten(ReadOnlySpan<byte> json, JsonSerializerOptions options)
     {
+        // Each trial starts without ids.
+        using var ids = options.Converters is [SharedArrays arrays, ..] ? arrays.Enter() : null;
         try
         {
             return JsonSerializer.Deserialize(json, options.GetTypeInfo(_type));
@@ -170,5 +182,11 @@ internal sealed class StateJson
         }
     }
 
-    private JsonSerializerOptions OptionsOf(string layout) => layout == Graph ? _contracts.Graphs : _contracts.Trees;
+    private static JsonSerializerOptions OptionsOf(SnapshotContracts contracts, string layout) =>
+        layout switch
+        {
+            GraphWithArrays => contracts.GraphsWithArrays,
+            Graph => contracts.Graphs,
+            _ => contracts.Trees,
+        };
 }

@@ -77,6 +77,11 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
             written();
             Verifier.StateBytes = section.Length - head;
             invalid = reload?.Load(input => Verifier.Reload(running, input, digest, CheckLoaded), stop);
+            if (invalid is not null)
+            {
+                // A load that the stop has cut short says nothing about the snapshot.
+                stop.ThrowIfCancellationRequested();
+            }
         }
         catch (Exception failure) when (section.HasOutputFailed || stop.IsCancellationRequested)
         {
