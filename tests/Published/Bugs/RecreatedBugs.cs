@@ -88,6 +88,9 @@ public static class RecreatedBugs
             {
                 before = Volatile.Read(ref version);
                 seen = value;
+
+                // A volatile read can pass an earlier plain one.
+                Interlocked.MemoryBarrier();
             } while (IsFixed && (before % 2 == 1 || Volatile.Read(ref version) != before));
 
             Check(seen == Guid.Empty || seen == next, "the value is torn");
