@@ -228,6 +228,14 @@ internal sealed partial record Example(string Case, string Declarations, string 
             Refusal = "M._gate needs its initial value",
         },
         new(
+            "ViewWithoutConstructor",
+            "public sealed class M { private readonly List<int> _all = []; public M(int seed) { All = _all.AsReadOnly(); _all.Add(seed); } public IReadOnlyList<int> All { get; } }",
+            "new M(3)"
+        )
+        {
+            Refusal = "M.All needs its initial value",
+        },
+        new(
             "ComparerBesideArgument",
             "public sealed record P(int N) { public HashSet<string> Tags { get; init; } = new(StringComparer.OrdinalIgnoreCase); } public sealed record M(P A, P B);",
             "new M(new(1) { Tags = new(StringComparer.OrdinalIgnoreCase) { \"a\" } }, new(2) { Tags = [\"b\"] })"

@@ -158,7 +158,10 @@ internal sealed class FieldRule
             {
                 yield return $"{Declarations.PathOf(field)} may be its hash code, which no constructor would compute; compute it in GetHashCode. {converter}";
             }
-            else if (construction.IsBlankClass && (isIgnored ? !IsNullable(field) : Comparers.CanHave(_shape.Of(field.FieldType))))
+            else if (
+                construction.IsBlankClass
+                && (isIgnored ? !IsNullable(field) : IsView(field) || Comparers.CanHave(_shape.Of(field.FieldType)))
+            )
             {
                 yield return $"{Declarations.PathOf(field)} needs its initial value, and no constructor takes only stored members; "
                     + string.Concat(RetypeParameters(member).Take(1))
@@ -175,6 +178,16 @@ internal sealed class FieldRule
                 && !member.Type.IsAssignableTo(parameter.ParameterType)
             select $"declare the parameter {parameter.Name} as {Declarations.SpellingOf(member!.Type)}, or ";
     }
+
+    /// <summary>Whether only a constructor sets a field, as in <c>Lines = _lines.AsReadOnly()</c>, because its data is stored in another.</summary>
+    private bool IsView(FieldInfo field) =>
+        Declarations.IsBacking(field)
+        && !_shape.Behavior.IsUnused(field)
+        && Array.Exists(_shape.Members, one =>
+            one is { Role: MemberRole.Backed, IsAutomatic: true }
+            && one.Field != field
+            && StandsFor(one.Property?.AttributeProvider, Declarations.DeclarationOf(field)!)
+        );
 
     private static bool IsNullable(FieldInfo field) => new NullabilityInfoContext().Create(field).ReadState == NullabilityState.Nullable;
 
