@@ -71,7 +71,8 @@ public sealed class SharedArrayTests
         {
             var loss = Holding(new Pair<Dictionary<int, int>, IEnumerable<int>>(all, view)).Loss;
             Assert.StartsWith("Box.Value.Second is a view or a query", loss, StringComparison.Ordinal);
-            Assert.Equal(view, Reload(new Pair<Dictionary<int, int>, IEnumerable<int>>(all, view.ToList())).Second);
+            List<int> copy = [.. view];
+            Assert.Equal(view, Reload(new Pair<Dictionary<int, int>, IEnumerable<int>>(all, copy)).Second);
         }
 
         int[] numbers = [1];
@@ -126,7 +127,7 @@ public sealed class SharedArrayTests
 
     private sealed record Last<T>(T Second);
 
-    public union Cells(int[], string);
+    public readonly union Cells(int[], string);
 
     private sealed class Cell
     {
