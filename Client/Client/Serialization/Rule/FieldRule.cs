@@ -165,7 +165,9 @@ internal sealed class FieldRule
             {
                 yield return $"{Declarations.PathOf(field)} needs its initial value, and no constructor takes only stored members; "
                     + string.Concat(RetypeParameters(member).Take(1))
-                    + $"give {_shape.Name} one without parameters, which can be private. {converter}";
+                    + $"give {_shape.Name} one without parameters, which can be private"
+                    + (IsView(field) ? ", and must make the same view" : "")
+                    + $". {converter}";
             }
         }
 
