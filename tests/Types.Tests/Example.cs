@@ -486,6 +486,30 @@ internal sealed partial record Example(string Case, string Declarations, string 
             Refusal = "give M one without parameters",
         },
         new(
+            "ConstructorLosesView",
+            "public sealed class M { private readonly List<int> _all = []; public M() { ‹All = _all.AsReadOnly();¦› } public IReadOnlyList<int> All { get; } = []; public M Add() { _all.Add(3); return this; } }",
+            "new M().Add()"
+        )
+        {
+            Refusal = "make that view in each constructor, or write All => _all",
+        },
+        new(
+            "ConstructorKeepsView",
+            "public sealed class M { private readonly List<int> _all = []; public M() { All = _all.AsReadOnly(); } public IReadOnlyList<int> All { get; } public M Add() { _all.Add(3); return this; } ‹¦public override string ToString() => $\"{All[0]}\";› }",
+            "new M().Add()"
+        )
+        {
+            Shown = "3",
+        },
+        new(
+            "ViewBecomesGetter",
+            "public sealed class M { private readonly List<int> _all = []; ‹public M() { All = _all.AsReadOnly(); } public IReadOnlyList<int> All { get; }¦public IReadOnlyList<int> All => _all; public override string ToString() => $\"{All[0]}\";› public M Add() { _all.Add(3); return this; } }",
+            "new M().Add()"
+        )
+        {
+            Shown = "3",
+        },
+        new(
             "GainsMemberAndConstructor",
             "public sealed class M(int seed) { public int A { get; } = seed; ‹¦public int B { get; } = 7; private M() : this(0) { } public override string ToString() => $\"{A} {B}\";› }",
             "new M(3)"

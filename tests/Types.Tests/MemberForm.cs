@@ -257,6 +257,7 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         )
         {
             NeedsConstructor = true,
+            InEachConstructor = "P# = _p#.AsReadOnly();",
             Only = ValueForm.Number,
             IsWhole = false,
         },
@@ -373,6 +374,9 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
 
     /// <summary>Whether only a constructor can assign it.</summary>
     public bool NeedsConstructor { get; init; }
+
+    /// <summary>What its remedy puts into a constructor without parameters.</summary>
+    public string InEachConstructor { get; init; } = "";
 
     /// <summary>Whether it is a collection of its values.</summary>
     public bool IsCollection { get; init; }

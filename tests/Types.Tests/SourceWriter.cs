@@ -260,12 +260,13 @@ internal sealed class SourceWriter(TypeSpec spec)
             Creation.Empty when parts.Count > 0 => "internal",
             _ => "public",
         };
+        var views = string.Concat(Arguments.Select(one => Fill(one, one.Form.InEachConstructor, "")));
         var second = spec.Creation switch
         {
             _ when parts.Count == 0 => "",
-            Creation.Empty => $"public {Name}() {{ }}",
-            Creation.Two when !IsStruct => $"private {Name}() {{ }}",
-            Creation.OtherNames when !IsStruct => $"«private {Name}() {{ }}»",
+            Creation.Empty => $"public {Name}() {{ «{views}» }}",
+            Creation.Two when !IsStruct => $"private {Name}() {{ «{views}» }}",
+            Creation.OtherNames when !IsStruct => $"«private {Name}() {{ {views} }}»",
             _ => "",
         };
         var fills = own.Except(Arguments).Select(one => Fill(one, one.Form.Assignment, "", Cast(one)));

@@ -65,7 +65,11 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
         {
             // A callback timer keeps the site (the place in the code) that first set it, because it starts the same work wherever it is set
             // again.
-            Site = role == TimerRole.Callback && Site != default ? Site : ControlledThread.Current.Site;
+            if (role != TimerRole.Callback || Site == default)
+            {
+                Site = ControlledThread.Current.Site;
+            }
+
             CauseSite = ControlledThread.Current.Cause?.Site;
             Clock = ControlledThread.Current.Clock;
             IsGuard =

@@ -150,6 +150,10 @@ internal sealed class MessageContracts
         }
 
         reader?.Complete();
+        if (_use == ContractUse.Read)
+        {
+            StoredViews.Require(type, shape);
+        }
 
         // The start has not checked an unlisted subclass, which release 0.9 has sent. Without a constructor, its fields would be null.
         if (_use == ContractUse.Read && shape.Construction.IsBlankClass && new FieldRule(shape).Findings is [_, ..] findings)

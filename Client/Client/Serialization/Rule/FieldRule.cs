@@ -181,15 +181,7 @@ internal sealed class FieldRule
             select $"declare the parameter {parameter.Name} as {Declarations.SpellingOf(member!.Type)}, or ";
     }
 
-    /// <summary>Whether only a constructor sets a field, as in <c>Lines = _lines.AsReadOnly()</c>, because its data is stored in another.</summary>
-    private bool IsView(FieldInfo field) =>
-        Declarations.IsBacking(field)
-        && !_shape.Behavior.IsUnused(field)
-        && Array.Exists(_shape.Members, one =>
-            one is { Role: MemberRole.Backed, IsAutomatic: true }
-            && one.Field != field
-            && StandsFor(one.Property?.AttributeProvider, Declarations.DeclarationOf(field)!)
-        );
+    private bool IsView(FieldInfo field) => StoredViews.Find(_shape, field) is not null;
 
     private static bool IsNullable(FieldInfo field) => new NullabilityInfoContext().Create(field).ReadState == NullabilityState.Nullable;
 

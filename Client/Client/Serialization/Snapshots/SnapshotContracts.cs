@@ -154,6 +154,10 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
         }
 
         reader.Complete();
+        if (!shapes.IsLevel10)
+        {
+            StoredViews.Require(type, shape);
+        }
 
         // The rule for types has not seen an unlisted subclass. A copy in this process cannot show that a hash code is wrong in the next.
         if (Array.Find(shape.Stored, static one => one.Role == MemberRole.Hidden) is { } hidden && Declarations.HasOwnHashCode(shape.Type))

@@ -139,7 +139,11 @@ internal sealed class StateJson
         }
 
         var layout = isGraph ? Graph : Tree;
-        layout = arrays?.Count > 0 ? GraphWithArrays : layout;
+        if (arrays?.Count > 0)
+        {
+            layout = GraphWithArrays;
+        }
+
         var writing = _contracts.Writing;
         using var ids = layout == GraphWithArrays ? writing.Arrays.Enter(arrays) : null;
         output.Write(Encoding.UTF8.GetBytes($"{(char)Mark}{layout} {_schema} {_enums}\n"));
