@@ -24,7 +24,9 @@ public sealed class TopicClient
             async () =>
             {
                 PeerText.Require("a message of a topic", message.Length, ExceededLimit.Of(ProtocolLimits.TopicMessageBytesMax));
-                using var joined = await JoinAsync(topic, cancellationToken).ConfigureAwait(false);
+                ArgumentNullException.ThrowIfNull(topic);
+                using var join = _router().Join(topic, cancellationToken);
+                var joined = join.Pipeline.Topic;
                 await joined.PublishAsync(message.Span, cancellationToken).ConfigureAwait(false);
                 await joined.Capability.WhenStreamIdleAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
                 return true;
