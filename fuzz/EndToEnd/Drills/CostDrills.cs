@@ -67,7 +67,7 @@ internal static class CostDrills
 
     public static void Require(Drill drill, string what, double count, double limit)
     {
-        var text = FormattableString.Invariant($"{count:0.000} {what}; the limit is {limit}");
+        var text = FormattableString.Invariant($"{count:0.000} {what}; the limit is {limit:0.###}");
         drill.Cluster.Log(text);
         Violation.Unless(count <= limit, text);
     }

@@ -11,8 +11,11 @@ internal static class ItemCosts
     /// <summary>A window opens in about ten leases, each 128 acks can take an entry, and so can the end of each run.</summary>
     private const double EntriesMax = 0.05;
 
+    /// <summary>Sixteen handlers that wait for a commit share its entry. A lease for them can take a second one.</summary>
+    private const double WaitingEntriesMax = 0.15;
+
     /// <summary>The client sends about one packet for each entry, and some for its polls.</summary>
-    private const double PacketsMax = 0.07;
+    private const double PacketsPerEntryMax = 1.4;
 
     public static async Task RequireAsync(Drill drill)
     {
@@ -24,10 +27,12 @@ internal static class ItemCosts
         await DrainAsync(drill, "a busy group among other messages", default, ["busy", null, null, null], HandleAsync);
         await DrainAsync(drill, "a distant RateMax", new() { RateMax = 1_000_000 }, none, HandleAsync);
         await DrainAsync(drill, "a distant ConcurrencyMax", new() { ConcurrencyMax = 10_000 }, none, HandleAsync);
+        await DrainAsync(drill, "a near ConcurrencyMax", new() { ConcurrencyMax = 20 }, none, HandleAsync, WaitingEntriesMax);
+        await DrainAsync(drill, "a handler with a transaction", default, none, queue => HandleAsync(queue, CommitAsync), WaitingEntriesMax);
 
         using var channel = await drill.Session.Channels.MakeAsync(Items);
         var values = Enumerable.Range(0, Items).Select(BitConverter.GetBytes).ToArray();
-        await CountAsync(drill, "a value through a channel", async () =>
+        await CountAsync(drill, "a value through a channel", EntriesMax, async () =>
         {
             Expect.Equal(Items, await channel.SendLeadingAsync(values, default));
             for (var next = 0; next < Items; )
@@ -38,9 +43,19 @@ internal static class ItemCosts
                 }
             }
         });
+
+        async ValueTask CommitAsync(QueueMessage message) =>
+            await drill.Session.Queues.Transaction().Ack(message.Lease).Put("total", new byte[1]).CommitAsync();
     }
 
-    private static async Task DrainAsync(Drill drill, string what, QueueOptions options, string?[] groups, Func<MessageQueue, Task> drain)
+    private static async Task DrainAsync(
+        Drill drill,
+        string what,
+        QueueOptions options,
+        string?[] groups,
+        Func<MessageQueue, Task> drain,
+        double entriesMax = EntriesMax
+    )
     {
         var queue = await drill.Session.Queues.OpenAsync("backlog", options);
         foreach (var group in groups)
@@ -48,19 +63,24 @@ internal static class ItemCosts
             await queue.PublishBatchAsync(new ReadOnlyMemory<byte>[Items / groups.Length], options: new() { Group = group });
         }
 
-        await CountAsync(drill, $"a message of {what}", () => drain(queue));
+        await CountAsync(drill, $"a message of {what}", entriesMax, () => drain(queue));
         Expect.Equal((ulong)Items, (await queue.StatsAsync()).Acked);
         await drill.Session.Queues.DeleteAsync(queue.Name);
     }
 
-    private static async Task CountAsync(Drill drill, string what, Func<Task> work)
+    private static async Task CountAsync(Drill drill, string what, double entriesMax, Func<Task> work)
     {
         var client = drill.Cluster.Self.Computer;
         var before = drill.Leader.Groups[0].Commit.Value;
         client.Counts = default;
         await work();
-        CostDrills.Require(drill, $"entries for {what}", (drill.Leader.Groups[0].Commit.Value - before) / (double)Items, EntriesMax);
-        CostDrills.Require(drill, $"packets of the client for {what}", client.Counts.Sends / (double)Items, PacketsMax);
+        CostDrills.Require(drill, $"entries for {what}", (drill.Leader.Groups[0].Commit.Value - before) / (double)Items, entriesMax);
+        CostDrills.Require(
+            drill,
+            $"packets of the client for {what}",
+            client.Counts.Sends / (double)Items,
+            PacketsPerEntryMax * entriesMax
+        );
     }
 
     private static async Task LoopAsync(MessageQueue queue)
@@ -71,10 +91,21 @@ internal static class ItemCosts
         }
     }
 
-    private static async Task HandleAsync(MessageQueue queue)
+    private static Task HandleAsync(MessageQueue queue) => HandleAsync(queue, static _ => default);
+
+    private static async Task HandleAsync(MessageQueue queue, Func<QueueMessage, ValueTask> work)
     {
         using var stop = new CancellationTokenSource();
         var handled = 0;
-        await queue.ProcessAsync((_, _) => ++handled == Items ? new(stop.CancelAsync()) : default, new() { Concurrency = 16 }, stop.Token);
+        await queue.ProcessAsync(CountedAsync, new() { Concurrency = 16 }, stop.Token);
+
+        async ValueTask CountedAsync(QueueMessage message, CancellationToken lost)
+        {
+            await work(message);
+            if (++handled == Items)
+            {
+                await stop.CancelAsync();
+            }
+        }
     }
 }

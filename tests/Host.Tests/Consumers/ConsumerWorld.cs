@@ -414,8 +414,8 @@ internal sealed class ConsumerWorld
         Assert.True(!_settings.IsLoop || _running.Count == 0, "a loop leases while it works");
         Assert.True(request.Sharing != LeaseSharing.Batch || _held.TrueForAll(IsLeavingUnseenOrCompleted));
         var bytes = _held.Sum(static one => (long)one.Bytes);
-        var waiting = _held.Count(static one =>
-            one is { StartedAt: null, IsLeaving: false, Follows: false, StartWithin: not { Ticks: 0 } }
+        var waiting = _held.Count(one =>
+            one is { StartedAt: null, IsLeaving: false, Follows: false, StartWithin: not { Ticks: 0 } } && !IsLate(one.Partition)
         );
         var wanted = waiting + _running.Count + request.Count;
         var window = _settings.FixedPrefetch ?? (bytes >= 8 << 20 ? 0 : QueueLimits.LeaseCountMax);
@@ -437,6 +437,10 @@ internal sealed class ConsumerWorld
             }
         );
     }
+
+    /// <summary>The messages of such a partition go back after its lease in flight. They must not hold up other partitions meanwhile.</summary>
+    private bool IsLate(int partition) =>
+        _ready.Length > 1 && _held.Exists(one => one.Partition == partition && one.StartedAt is null && one.StartBy <= _now);
 
     private bool IsLeavingUnseenOrCompleted(Held message) => message.IsLeaving && (message.StartedAt is null || _settings.IsLoop);
 
@@ -499,6 +503,10 @@ internal sealed class ConsumerWorld
                     _held.AddRange(taken);
                     taken.ForEach(_core.Add);
                     _core.Leased(request, reply);
+                    if (taken.Count > 1 && _core.TryGather())
+                    {
+                        _network.Add(new(() => Step(_core.Gathered)));
+                    }
                 })
             )
         );

@@ -36,6 +36,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
     private readonly WorkQueue _continuations = new();
     private Predicate<TCommand>? _tryCancel;
+    private Uncorking? _uncork;
 
     // The number of batches whose callers are being resumed. Most of these callers send their next command at once, so a small batch waits
     // for them.
@@ -62,6 +63,9 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     protected bool IsGathering => Waiting > 0 || IsCorked;
 
     public bool IsCorked => Volatile.Read(ref _corks) > 0;
+
+    /// <summary>Whether the callers of a batch are being resumed.</summary>
+    public bool IsResuming => Volatile.Read(ref _resuming) > 0;
 
     /// <summary>Whether a new batch could overtake the one in flight. The new batch must then wait.</summary>
     protected virtual bool CouldOvertake => false;
@@ -99,6 +103,18 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     {
         Invariant.Check(Interlocked.Decrement(ref _corks) >= 0);
         Reconsider();
+    }
+
+    /// <summary>
+    /// Runs an item on the thread pool like the callers of a batch, so that a command which it sends at once shares the next batch with
+    /// theirs. If it blocks, that batch starts without it.
+    /// </summary>
+    public void Follow(IWorkItem item)
+    {
+        Cork();
+        _continuations.Add(item);
+        _continuations.Add(_uncork ??= new Uncorking(this));
+        _continuations.Schedule();
     }
 
     /// <summary>Runs after the callers of a batch have been resumed, and lets the next batch start.</summary>
@@ -212,5 +228,10 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     {
         Invariant.Check(Interlocked.Decrement(ref allInFlight.Value) >= 0);
         Complete();
+    }
+
+    private sealed class Uncorking(CommandBatcher<TCommand, TStatus> batcher) : IWorkItem
+    {
+        public void Run() => batcher.Uncork();
     }
 }

@@ -37,6 +37,12 @@ internal sealed class QueueSender : IQueueCommands
     /// </summary>
     public TransactionBatcher Acks { get; }
 
+    /// <summary>The line whose callers are being resumed; null for none. It is only a hint.</summary>
+    public TransactionBatcher? Resuming =>
+        _writes.IsResuming ? _writes
+        : Acks.IsResuming ? Acks
+        : null;
+
     public LocalConsumers Consumers { get; } = new();
 
     public QueueTelemetry Telemetry { get; } = new();

@@ -12,7 +12,7 @@ internal sealed class AsyncAutoResetEvent : IValueTaskSource
     private const int IsSet = 1;
     private const int Awaited = 2;
 
-    private ManualResetValueTaskSourceCore<bool> _core = new() { RunContinuationsAsynchronously = true };
+    private ManualResetValueTaskSourceCore<bool> _core;
     private int _state;
 
     /// <summary>Completes once the event has been set since the last wait.</summary>
@@ -28,12 +28,16 @@ internal sealed class AsyncAutoResetEvent : IValueTaskSource
         return default;
     }
 
-    public void Set()
+    public void Set() => Set(isInline: false);
+
+    /// <param name="isInline">Whether the waiter resumes on this thread.</param>
+    public void Set(bool isInline)
     {
         while (Interlocked.CompareExchange(ref _state, IsSet, Clear) == Awaited)
         {
             if (Interlocked.CompareExchange(ref _state, Clear, Awaited) == Awaited)
             {
+                _core.RunContinuationsAsynchronously = !isInline;
                 _core.SetResult(true);
                 return;
             }

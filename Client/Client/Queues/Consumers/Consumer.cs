@@ -11,7 +11,7 @@ namespace Wetware.Client;
 /// Drives a <see cref="ConsumerCore"/>: gives it inputs and the time under one lock, and carries out its orders after leaving the lock. A
 /// subclass hands the messages to handlers or to a loop. Safe for concurrent use.
 /// </summary>
-internal abstract class Consumer : IDisposable
+internal abstract class Consumer : IDisposable, IWorkItem
 {
     private readonly Lock _gate = new();
     private readonly ConsumerCore _core;
@@ -90,6 +90,9 @@ internal abstract class Consumer : IDisposable
             return (Read(static core => core.IsStalled), changed);
         }
     }
+
+    /// <summary>The <see cref="LeaseSlot.Line"/> of the handlers that the current step starts.</summary>
+    protected TransactionBatcher? Line { get; set; }
 
     /// <summary>The application's callback for errors after which the consumer goes on; null for the logger.</summary>
     protected abstract Action<WetwareException>? OnError { get; }
@@ -199,25 +202,27 @@ internal abstract class Consumer : IDisposable
     /// <summary>Takes the reply to a lease. The bytes of its messages are copied.</summary>
     public void OnLeased(in LeaseRequest request, LeaseSource source, LeasedBatch reply)
     {
-        using var step = Enter();
-        HasLeased |= !Stopping.IsCancellationRequested;
-        var acksCanWait = !source.Binding.Sender.HasAlarm;
-        for (var i = 0; i < reply.Messages.Count && !_core.HasEnded; i++)
+        var acks = source.Binding.Sender.Acks;
+        using (Enter())
         {
-            var message = reply.Messages[i];
-            var slot = Hold(source, message);
-            slot.Partition = request.Partition;
-            slot.Bytes = slot.Lease!.Bytes;
-            slot.IsSuspect = message.IsAlone;
-            slot.AckCanWait = message.AckCanWait && acksCanWait;
-            slot.Follows = message.Follows;
-            slot.Age = reply.Latency;
-            slot.StartWithin = message.IsLimited ? TimeSpan.FromMilliseconds(request.MayWait ? message.StartWithin : 0) : null;
-            slot.Lease.BelongTo(slot, isFollowed: i + 1 < reply.Messages.Count && reply.Messages[i + 1].Follows);
-            _core.Add(slot);
+            Add(request, source, reply);
+            _core.Leased(request, reply.Summary);
+            if (reply.Messages.Count < 2 || !_core.TryGather())
+            {
+                return;
+            }
+
+            Line = acks;
         }
 
-        _core.Leased(request, reply.Summary);
+        acks.Follow(this);
+    }
+
+    /// <inheritdoc cref="ConsumerCore.Gathered"/>
+    void IWorkItem.Run()
+    {
+        using var step = Enter();
+        step.Core.Gathered();
     }
 
     /// <summary>Takes the failure of a lease, or of a poll if there is no request.</summary>
@@ -331,6 +336,7 @@ internal abstract class Consumer : IDisposable
     protected Step Enter()
     {
         _gate.Enter();
+        Line = null;
         _core.Advance(TimeProvider.System.GetElapsedTime(_origin));
 
         // The token's callback can come late, and no handler may start after the token was cancelled.
@@ -373,6 +379,26 @@ internal abstract class Consumer : IDisposable
     {
         using var limit = new CancellationTokenSource(Lease.GiveBackMax);
         await slot.AckAsync(rides: false, limit.Token).ConfigureAwait(false);
+    }
+
+    private void Add(in LeaseRequest request, LeaseSource source, LeasedBatch reply)
+    {
+        HasLeased |= !Stopping.IsCancellationRequested;
+        var acksCanWait = !source.Binding.Sender.HasAlarm;
+        for (var i = 0; i < reply.Messages.Count && !_core.HasEnded; i++)
+        {
+            var message = reply.Messages[i];
+            var slot = Hold(source, message);
+            slot.Partition = request.Partition;
+            slot.Bytes = slot.Lease!.Bytes;
+            slot.IsSuspect = message.IsAlone;
+            slot.AckCanWait = message.AckCanWait && acksCanWait;
+            slot.Follows = message.Follows;
+            slot.Age = reply.Latency;
+            slot.StartWithin = message.IsLimited ? TimeSpan.FromMilliseconds(request.MayWait ? message.StartWithin : 0) : null;
+            slot.Lease.BelongTo(slot, isFollowed: i + 1 < reply.Messages.Count && reply.Messages[i + 1].Follows);
+            _core.Add(slot);
+        }
     }
 
     private T Read<T>(Func<ConsumerCore, T> read)
@@ -423,6 +449,10 @@ internal abstract class Consumer : IDisposable
                 if (order.Kind == OrderKind.Interrupt)
                 {
                     CarryOut(order.Kind, (LeaseSlot)order.Message!, rides: false);
+                }
+                else if (order.Kind == OrderKind.Start)
+                {
+                    ((LeaseSlot)order.Message!).Line = Line;
                 }
             }
         }

@@ -98,6 +98,12 @@ internal sealed class HandlerConsumer : Consumer
     public MessageStage Finish(HandlerSlot slot, HandlerEnd end)
     {
         using var step = Enter();
+        if (end == HandlerEnd.Acked)
+        {
+            // The next handler will await its own ack too. So all handlers fill one batch, and not several in turn.
+            Line = slot.Lease?.Binding.Sender.Resuming;
+        }
+
         return step.Core.Finish(slot, end);
     }
 

@@ -11,7 +11,7 @@ namespace Wetware.Client;
 /// Takes one message at a time through its handler to its ack or nack. It reuses its async loop, lease and buffer, so a message causes no
 /// allocation.
 /// </summary>
-internal sealed class HandlerSlot : LeaseSlot
+internal sealed class HandlerSlot : LeaseSlot, IWorkItem
 {
     private readonly HandlerConsumer _consumer;
     private readonly AsyncAutoResetEvent _started = new();
@@ -70,7 +70,19 @@ internal sealed class HandlerSlot : LeaseSlot
     }
 
     /// <summary>Starts to handle the slot's message, on the thread pool.</summary>
-    public void Start() => _started.Set();
+    public void Start()
+    {
+        if (Line is { } line)
+        {
+            line.Follow(this);
+        }
+        else
+        {
+            _started.Set();
+        }
+    }
+
+    void IWorkItem.Run() => _started.Set(isInline: true);
 
     /// <summary>Acks the message, whose handler has succeeded.</summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]

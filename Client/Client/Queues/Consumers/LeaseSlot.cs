@@ -10,5 +10,8 @@ internal class LeaseSlot(Consumer consumer) : HeldMessage
     /// <summary>Null while the slot is free, and once a loop has taken the lease.</summary>
     public Lease? Lease { get; set; }
 
+    /// <summary>The line whose next batch waits for the start of its handler; null for none.</summary>
+    public TransactionBatcher? Line { get; set; }
+
     public override bool IsLost => Lease?.IsLost == true;
 }

@@ -102,6 +102,24 @@ internal sealed class ConsumerCore
         _leases.Leased(request, reply);
     }
 
+    /// <summary>Near a limit, holds back the next lease until <see cref="Gathered"/>, and returns true.</summary>
+    /// <remarks>
+    /// The consumer then leases only for free handlers. If a reply starts 16 quick ones, the first to return would lease one message.
+    /// </remarks>
+    public bool TryGather()
+    {
+        if (!_pool.IsNearLimit || _settings.IsLoop)
+        {
+            return false;
+        }
+
+        _leases.Gathering++;
+        return true;
+    }
+
+    /// <summary>Takes the news that the handlers of a reply have returned, or wait for something.</summary>
+    public void Gathered() => Invariant.Check(--_leases.Gathering >= 0);
+
     /// <summary>Takes the failure of a lease. Its partition is tried again after a pause.</summary>
     public void LeaseFailed(in LeaseRequest request, TimeSpan pause) => _leases.Pause(_leases.Release(request), pause);
 

@@ -46,6 +46,9 @@ internal sealed class LeasePlanner
     /// <summary>The most messages that the application will still take.</summary>
     public int Wanted { get; set; } = int.MaxValue;
 
+    /// <summary>The number of replies whose handlers are being started, and for which the next lease waits.</summary>
+    public int Gathering { get; set; }
+
     /// <summary>The number of lease commands in flight.</summary>
     public int InFlight { get; private set; }
 
@@ -213,7 +216,7 @@ internal sealed class LeasePlanner
         return count >> dropped << dropped;
     }
 
-    private int Room() => _claimant is not null || IsIsolated ? 0 : _pool.RoomBeside(_reserved);
+    private int Room() => _claimant is not null || IsIsolated || Gathering > 0 ? 0 : _pool.RoomBeside(_reserved);
 
     /// <summary>Whether to wait for messages. No other consumer reads an assigned partition, so a poll there takes nobody's turn.</summary>
     private bool WantsMessages() => _partitions.Length > 1 ? !_pool.IsClosed : _pool.RoomBeside(asked: 0) > 0;
@@ -239,7 +242,7 @@ internal sealed class LeasePlanner
             return true;
         }
 
-        var canOverlap = _settings.Concurrency > 1 && _partitions.Length == 1 && room <= partition.Reach;
+        var canOverlap = _settings.Concurrency > 1 && _partitions.Length == 1 && room <= partition.Reach && !_pool.IsNearLimit;
         return canOverlap && BitOperations.PopCount(partition.Channels) < ConsumerLimits.LeasesInFlightMax;
     }
 
