@@ -35,6 +35,7 @@ public class RedirectTests
     [InlineData(301, false)]
     [InlineData(301, true)]
     [InlineData(200, true)]
+    [Long]
     public void A_link_to_a_hop_of_an_interrupted_visit_loses_no_page(int status, bool pauses)
     {
         RedirectPage[] site = [new(200, 0, [1, 2]), new(301, 3, []), new(200, 0, [3]), new(status, 4, []), new(200, 0, [])];
@@ -51,6 +52,7 @@ public class RedirectTests
     [InlineData(503, 0)]
     [InlineData(200, 0)]
     [InlineData(302, 100)]
+    [Long]
     public void A_redirect_that_changes_after_an_interrupted_visit_loses_no_page(int status, uint delay)
     {
         var changing = new RedirectPage(302, 3, []) { Later = new(status, 4, []) };
@@ -65,6 +67,7 @@ public class RedirectTests
 
     /// <summary>The URLs 1 and 2 each redirect to page 4 once. Page 3 links to it.</summary>
     [Fact]
+    [Long]
     public void A_visit_that_confirms_the_tentative_claim_of_another_loses_no_page()
     {
         var changing = new RedirectPage(302, 4, []) { Later = new(404, 0, []) };
@@ -80,6 +83,7 @@ public class RedirectTests
     [InlineData(301, 0)]
     [InlineData(302, 0)]
     [InlineData(302, 100)]
+    [Long]
     public void A_redirect_that_is_reversed_during_a_crawl_gives_a_page_or_a_failure(int status, uint delay)
     {
         var page = new RedirectPage(200, 0, []);
@@ -93,6 +97,7 @@ public class RedirectTests
 
     /// <summary>URL 3 redirects to page 2, and URL 1 does so once. Page 2 answers once, and then redirects to URL 1, the new page.</summary>
     [Fact]
+    [Long]
     public void A_reversed_redirect_gives_a_page_or_a_failure_although_a_third_URL_has_reached_its_target()
     {
         var page = new RedirectPage(200, 0, []);

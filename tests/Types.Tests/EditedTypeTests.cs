@@ -6,7 +6,7 @@ using Wetware.Types.Driver;
 namespace Wetware.Types.Tests;
 
 /// <summary>A second build has edited each generated type, and reads what the first has stored. Each value is there, or is named.</summary>
-[Medium]
+[Long]
 public sealed class EditedTypeTests
 {
     private static readonly Edit[] s_edits =

@@ -33,6 +33,7 @@ public sealed class GeneratedTypeTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Long]
     public void Each_form_of_member_arrives_twice_or_is_named(bool isInTwoMembers)
     {
         using var batches = new Batches();

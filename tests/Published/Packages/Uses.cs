@@ -92,7 +92,7 @@ public static class Uses
     public static Task LazyCache()
     {
         var cache = new CachingService(new LazyCache.Providers.MemoryCacheProvider(new MemoryCache(new MemoryCacheOptions())));
-        return AgreeAsync(() => cache.GetOrAddAsync("a", () => Task.Run(Guid.NewGuid)));
+        return AgreeAsync(() => cache.GetOrAddAsync("a", _ => Task.Run(Guid.NewGuid), new MemoryCacheEntryOptions()));
     }
 
     public static Task MediatR()
@@ -224,7 +224,7 @@ public static class Uses
     public static async Task FusionCache()
     {
         using var cache = new FusionCache(new FusionCacheOptions());
-        var options = new FusionCacheEntryOptions(TimeSpan.FromDays(1));
+        var options = new FusionCacheEntryOptions(TimeSpan.MaxValue);
         await AgreeAsync(() => cache.GetOrSetAsync<Guid>("a", (_, token) => Task.Run(Guid.NewGuid, token), default, options).AsTask());
     }
 
