@@ -18,6 +18,19 @@ internal sealed partial record Example(string Case, string Declarations, string 
                 + "public sealed class M(int id, string name) : B(id + 1) { public string Name => name; public M Up() { _count++; return this; } }",
             "new M(3, \"a\").Up()"
         ),
+        new(
+            "TotalByEvent",
+            "public sealed class M { public M() { Prices.CollectionChanged += (_, e) => Total += (int?)e.NewItems?[0] ?? 0; } public int Total { get; private set; } public System.Collections.ObjectModel.ObservableCollection<int> Prices { get; } = []; public M Add() { Prices.Add(250); return this; } }",
+            "new M().Add()"
+        ),
+        new(
+            "ListByEvent",
+            "public sealed class M { public M() { Prices.CollectionChanged += (_, _) => Log.Add(1); } public List<int> Log { get; } = []; public System.Collections.ObjectModel.ObservableCollection<int> Prices { get; } = []; public M Add() { Prices.Add(250); return this; } }",
+            "new M().Add()"
+        )
+        {
+            Refusal = ".Log would come back with another value",
+        },
         new("Null", "public sealed record M;", "null!") { Refusal = "M is null" },
         new("NegatedForTheBase", "public record B(int X); public sealed record M(int X) : B(-X);", "new M(3)"),
         new(

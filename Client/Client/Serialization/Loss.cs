@@ -15,7 +15,7 @@ internal sealed record Loss(string Problem, string Remedy)
     public static Loss OfValue { get; } =
         new(
             "would come back with another value",
-            $"make it a public auto-property that no constructor changes, or mark it with [JsonIgnore] if it holds no data, or {AddConverter} for its class"
+            $"make it a public auto-property that no constructor, other setter or event handler changes, or mark it with [JsonIgnore] if it holds no data, or {AddConverter} for its class"
         );
 
     public static Loss OfSharing { get; } =
@@ -58,7 +58,8 @@ internal sealed record Loss(string Problem, string Remedy)
             { HasOwnGetter: true, Field: { Name: [not '<', ..] } field } when this == OfValue => this with
             {
                 Remedy =
-                    $"mark {field.Name} with [JsonInclude, JsonPropertyName(\"{member.Name}\")] and {member.SourceName} with [JsonIgnore], or {Remedy}",
+                    $"mark {field.Name} with [JsonInclude, JsonPropertyName(\"{member.Name}\")] and {member.SourceName} with [JsonIgnore] "
+                    + $"(a machine with that type in its state then needs 'ww machine accept'), or {Remedy}",
             },
             _ when this == OfValue && owner.Of(member.Type).HasItems && owner.Populates(member) => this with
             {

@@ -34,6 +34,7 @@ internal sealed class ObjectReader
     private readonly bool _isUseful;
 
     private Slot[] _slots = [];
+    private bool _repeats;
     private Action<object>? _onDeserializing;
 
     /// <summary>Lets a contract make its objects without their arguments. Its setters are chosen next, and then it needs <see cref="Complete"/>.</summary>
@@ -87,8 +88,11 @@ internal sealed class ObjectReader
     /// <summary>Changes the contract, which has all its setters.</summary>
     public void Complete()
     {
-        // A hand-written setter may change other members, as one that counts its calls does. Those are set again.
-        var repeats = _isState && Array.Exists(_restored, static one => one is { IsAutomatic: false, Setter: not null });
+        // A hand-written setter may change other members, as one that counts its calls does. So may the handler of a collection's event.
+        // Those members are set again.
+        _repeats =
+            (_isState && Array.Exists(_restored, static one => one is { IsAutomatic: false, Setter: not null }))
+            || TypeReview.HasEvents(_shape);
 
         // Level 10 gives an argument that is missing its default, and not what the constructor makes of that.
         // Under Native AOT, where no constructor is known to be plain, so does a struct.
@@ -97,7 +101,7 @@ internal sealed class ObjectReader
             || (
                 (_shape.IsLevel10 || !RuntimeFeature.IsDynamicCodeSupported)
                 && _construction.Constructor is not null
-                && !(repeats || _isNeeded || _isUseful)
+                && !(_repeats || _isNeeded || _isUseful)
                 && DirectReader.HasOnlyArguments(_shape)
             );
         if (_isChecked)
@@ -114,10 +118,10 @@ internal sealed class ObjectReader
                 _restored.Where(one => one.Field is not null && (_isState || !(_construction.IsBlankStruct && one.IsOmittedIfEmpty)))
             );
         }
-        else if (_defers || repeats)
+        else if (_defers || _repeats)
         {
             var create = _type.CreateObject!;
-            _slots = [.. _type.Properties.Where(Collects).Select((property, index) => Collect(property, index, repeats))];
+            _slots = [.. _type.Properties.Where(Collects).Select(Collect)];
             _type.CreateObject = () =>
             {
                 var made = create();
@@ -143,7 +147,7 @@ internal sealed class ObjectReader
         && (!_construction.GetsCopies || Comparers.MayHave(type))
         && (_construction.ParameterOf(member) is null || Comparers.CanHave(type));
 
-    private Slot Collect(JsonPropertyInfo property, int index, bool repeats)
+    private Slot Collect(JsonPropertyInfo property, int index)
     {
         var (member, set) = (Find(property), property.Set!);
         var early = _isGraph ? member?.Field : null;
@@ -169,7 +173,7 @@ internal sealed class ObjectReader
         return new(member, set, member is null ? -1 : _construction.ParameterOf(member)?.Position ?? -1)
         {
             IsLeaf = isLeaf,
-            IsRepeated = repeats && isLeaf && (member!.IsAutomatic || member.Role != MemberRole.Settable),
+            IsRepeated = _repeats && isLeaf && (member!.IsAutomatic || member.Role != MemberRole.Settable),
         };
     }
 
@@ -187,7 +191,7 @@ internal sealed class ObjectReader
             }
         }
 
-        foreach (var entry in _isState ? read : [])
+        foreach (var entry in _repeats ? read : [])
         {
             if (entry.Owner == owner && entry.Slot >= 0 && _slots[entry.Slot] is { IsRepeated: true } slot)
             {

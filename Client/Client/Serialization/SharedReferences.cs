@@ -33,27 +33,36 @@ internal sealed class SharedReferences
     public static bool? AreIn(Shape root, object? state, long bytesMax, Dictionary<object, int>? arrays)
     {
         var walk = new SharedReferences(bytesMax, keepsArrays: !root.IsLevel10, arrays);
-        walk.Visit(root, state);
-        while ((!walk._isFound || arrays is not null) && walk._itemsLeft >= 0 && walk._open.TryPop(out var next))
-        {
-            if (next.Shape.HasItems)
-            {
-                walk.VisitItems(next.Shape, next.Value);
-            }
-            else if (next.Shape.Cases.Parts is [_, ..] parts)
-            {
-                Array.ForEach(parts, part => walk.Visit(part.Shape, part.Get(next.Value)));
-            }
-            else
-            {
-                walk.VisitMembers(next.Shape, next.Value);
-            }
-        }
-
+        walk.Walk(root, state, isWhole: arrays is not null, onItems: null);
         return walk._itemsLeft < 0 ? null : walk._isFound;
     }
 
+    /// <summary>Calls an action with each collection of a state, and its declared type.</summary>
+    public static void ForEachCollection(Shape root, object? state, Action<Shape, object> action) =>
+        new SharedReferences(long.MaxValue, keepsArrays: true, arrays: null).Walk(root, state, isWhole: true, action);
+
     private static bool IsPlain(Shape shape) => shape is { Kind: ShapeKind.Leaf, Cases.Parts: [] } && !SharedArrays.Converts(shape.Type);
+
+    private void Walk(Shape root, object? state, bool isWhole, Action<Shape, object>? onItems)
+    {
+        Visit(root, state);
+        while ((!_isFound || isWhole) && _itemsLeft >= 0 && _open.TryPop(out var next))
+        {
+            if (next.Shape.HasItems)
+            {
+                onItems?.Invoke(next.Shape, next.Value);
+                VisitItems(next.Shape, next.Value);
+            }
+            else if (next.Shape.Cases.Parts is [_, ..] parts)
+            {
+                Array.ForEach(parts, part => Visit(part.Shape, part.Get(next.Value)));
+            }
+            else
+            {
+                VisitMembers(next.Shape, next.Value);
+            }
+        }
+    }
 
     private void Visit(Shape shape, object? value)
     {

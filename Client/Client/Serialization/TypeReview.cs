@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Specialized;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -28,11 +29,16 @@ internal static class TypeReview
                 && (
                     shape.Type.IsAssignableTo(typeof(IJsonOnDeserialized))
                     || shape.Construction.IsInDoubt
+                    || HasEvents(shape)
                     || (shape.Construction is { CanRemake: true, IsChosen: false } && shape.HasFieldsBeside(shape.Sent))
                     || shape.Info.Options is { IgnoreReadOnlyFields: true } or { IgnoreReadOnlyProperties: true }
                     || Array.Exists(shape.Members, one => NeedsReadBack(shape, one))
                 ),
         };
+
+    /// <summary>Whether a member tells of each item that a reader adds, so that a handler could change another member.</summary>
+    public static bool HasEvents(Shape shape) =>
+        !shape.IsLevel10 && Array.Exists(shape.Sent, static one => one.StoredType.IsAssignableTo(typeof(INotifyCollectionChanged)));
 
     /// <summary>
     /// Whether a write can show that a member arrives, without reading it back. That holds for an auto-property, for a getter that shows its

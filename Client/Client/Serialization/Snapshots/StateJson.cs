@@ -67,9 +67,16 @@ internal sealed class StateJson
         var names = new EnumNames(enums, _parts, _isClosed);
         var options = OptionsOf(_contracts, layout);
         using var ids = layout == GraphWithArrays ? _contracts.Arrays.Enter() : null;
-        return schema == _schema && !Array.Exists(_flags, names.Differs)
-            ? JsonSerializer.Deserialize(input, options.GetTypeInfo(_type))
-            : Migrate(input, options, new(names, options, hasComputed: false), log);
+        var state =
+            schema == _schema && !Array.Exists(_flags, names.Differs)
+                ? JsonSerializer.Deserialize(input, options.GetTypeInfo(_type))
+                : Migrate(input, options, new(names, options, hasComputed: false), log);
+        if (layout != Tree && _parts.Exists(CyclicKeys.CanBeIn))
+        {
+            SharedReferences.ForEachCollection(Shape, state, CyclicKeys.Repair);
+        }
+
+        return state;
     }
 
     /// <summary>Reads a snapshot from below cluster level 9 that a build with other types has written.</summary>
