@@ -150,11 +150,20 @@ internal static class Limits
     /// </summary>
     internal const int BacklogStepItemsMax = 64;
 
+    /// <summary>Consumers never prefetch under a lower limit on concurrency, where that would gain little.</summary>
+    internal const int DistantConcurrencyMin = 64;
+
     /// <summary>
-    /// A queue's limit is near if fewer leases than this fit into its first half. So consumers never prefetch under a small limit, where
-    /// that would gain little.
+    /// Nor do they under a limit of fewer starts, in a period or in a second. A prefetched message that goes back has used up its start,
+    /// which would waste a daily quota.
     /// </summary>
-    internal const int SpareLeasesMin = 32;
+    internal const int DistantRateMin = 640;
+
+    /// <summary>
+    /// A queue's limit is near if fewer leases than this fit into its first half. It is half of what fits under the lowest distant limits,
+    /// so that a single lease does not make those near.
+    /// </summary>
+    internal const int SpareLeasesMin = 16;
 
     /// <summary>
     /// How many items a key, a lane or a dead letter counts as in a command's budget of due work, because it changes a tree or can read

@@ -277,6 +277,11 @@ internal sealed class LiveQueue(
     public ulong SpareAllowance(ulong clock)
     {
         var half = (ulong)Options.ConcurrencyMax / 2;
+        if (Options.ConcurrencyMax is > 0 and < Limits.DistantConcurrencyMin)
+        {
+            return 0;
+        }
+
         var places = Options.ConcurrencyMax == 0 ? FreePlaces : Math.Min(FreePlaces, half - Math.Min(Leased, half));
         var spare = Math.Min(places, Rate?.SpareAllowance(clock) ?? ulong.MaxValue);
         return spare < Limits.SpareLeasesMin ? 0 : spare;

@@ -82,7 +82,8 @@ internal sealed class RateLimiter(uint most, uint period)
     {
         var counted = CountAt(clock);
         var level = LevelAt(clock);
-        if (StartWithin == 0 || counted >= _most / 2 || level >= Slack / 2)
+        var isLow = _most < Limits.DistantRateMin || 1_000UL * _most < (ulong)Limits.DistantRateMin * _period;
+        if (isLow || StartWithin == 0 || counted >= _most / 2 || level >= Slack / 2)
         {
             return 0;
         }

@@ -45,7 +45,7 @@ public class LeaseLimitTests
     [Fact]
     public void Prefetched_messages_that_start_late_exceed_no_limit() =>
         Property.Check(
-            from period in Gen.Elements(40, 1_000, 60_000)
+            from period in Gen.Elements(40, 300, 1_000)
             from seed in Gen.Choose(0, 1_000_000)
             select (period, seed),
             drawn =>
@@ -78,11 +78,21 @@ public class LeaseLimitTests
     [Theory]
     [InlineData(20, 0, 0)]
     [InlineData(0, 100, 0)]
+    [InlineData(63, 0, 0)]
+    [InlineData(64, 0, 32)]
     [InlineData(100, 0, 50)]
     [InlineData(0, 2_000, 100)]
-    public void A_consumer_prefetches_only_within_half_of_a_large_limit(uint concurrency, uint rate, int count)
+    [InlineData(0, 2_000, 100, 3_000)]
+    [InlineData(0, 2_000, 0, 4_000)]
+    public void A_consumer_prefetches_only_within_half_of_a_large_limit(uint concurrency, uint rate, int count, uint period = 1_000)
     {
-        var (replica, queue) = Backlog(new() { ConcurrencyMax = concurrency, RateMax = rate }, 500, FeatureLevel.DistantLimits);
+        var options = new QueueOptions
+        {
+            ConcurrencyMax = concurrency,
+            RateMax = rate,
+            RatePeriodMilliseconds = period,
+        };
+        var (replica, queue) = Backlog(options, 500, FeatureLevel.DistantLimits);
         Assert.Equal(count, replica.Do(Prefetch(queue, 500)).Messages.Count);
 
         var refused = replica.Do(Prefetch(queue, 500));

@@ -27,6 +27,7 @@ internal static class ItemCosts
         await DrainAsync(drill, "a busy group among other messages", default, ["busy", null, null, null], HandleAsync);
         await DrainAsync(drill, "a distant RateMax", new() { RateMax = 1_000_000 }, none, HandleAsync);
         await DrainAsync(drill, "a distant ConcurrencyMax", new() { ConcurrencyMax = 10_000 }, none, HandleAsync);
+        await DrainAsync(drill, "the lowest distant ConcurrencyMax", new() { ConcurrencyMax = 64 }, none, HandleAsync, WaitingEntriesMax);
         await DrainAsync(drill, "a near ConcurrencyMax", new() { ConcurrencyMax = 20 }, none, HandleAsync, WaitingEntriesMax);
         await DrainAsync(drill, "a handler with a transaction", default, none, queue => HandleAsync(queue, CommitAsync), WaitingEntriesMax);
 
