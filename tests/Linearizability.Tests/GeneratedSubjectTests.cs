@@ -23,7 +23,7 @@ public sealed class GeneratedSubjectTests
     }
 
     [Fact]
-    [Medium]
+    [Long]
     public void Under_controlled_schedules_no_wrong_result_passes_in_silence_and_no_correct_class_fails() =>
         AssertMostFound(Check([Entry.Explore, Entry.Property], Wetware.Testing.Property.Seed()));
 

@@ -41,6 +41,7 @@ public sealed class PolicyTruncationTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
+    [Long]
     public void Each_prefix_of_a_marked_policy_is_refused_or_grants_nobody_more()
     {
         var peers = NewPeers();

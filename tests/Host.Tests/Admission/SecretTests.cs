@@ -49,6 +49,7 @@ public sealed class SecretTests : IAsyncDisposable
     [InlineData(null, 30)]
     [InlineData(Old, 0)]
     [InlineData(Old, 30)]
+    [Long]
     public async Task An_empty_node_at_a_voters_address_is_adopted_only_with_a_given_secret(string? secret, int foundAfterSeconds)
     {
         var plain = Default(0) with { Secret = secret };
@@ -166,6 +167,7 @@ public sealed class SecretTests : IAsyncDisposable
     }
 
     [Fact]
+    [Long]
     public async Task Two_rolls_close_an_open_cluster_and_three_more_rotate_its_secret()
     {
         for (var index = 0; index < 3; index++)

@@ -44,6 +44,7 @@ public sealed class SingletonCanaryTests : IAsyncDisposable
     }
 
     [Fact]
+    [Long]
     public async Task A_service_that_works_moves_once_in_a_rollout()
     {
         await StartEarlierAsync(copies: 2);

@@ -14,6 +14,7 @@ public sealed class DisputeTests : ShopCluster
     [InlineData(true, 0)]
     [InlineData(false, 0)]
     [InlineData(true, 1_500_000)]
+    [Long]
     public async Task None_answers_until_all_have_taken_the_state_of_the_chosen_one(bool differsInReplies, int paddingBytes)
     {
         var draws = 0L;

@@ -61,6 +61,7 @@ public sealed class SnapshotCheckTests : ShopCluster
     }
 
     [Fact]
+    [Long]
     public async Task A_snapshot_above_the_limit_is_stored_with_a_warning()
     {
         await DeployAsync(new Shop().Registration with { VerifiedSnapshotBytesMax = 10 });

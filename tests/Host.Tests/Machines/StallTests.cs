@@ -155,6 +155,7 @@ public sealed class StallTests : IAsyncDisposable
     }
 
     [Fact]
+    [Long]
     public async Task Slow_digests_are_rare_and_replies_are_compared_as_often_as_ever()
     {
         var builds = await StartThreeAsync();

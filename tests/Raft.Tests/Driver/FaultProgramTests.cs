@@ -16,7 +16,7 @@ public class FaultProgramTests
         Property.Check(FaultPrograms.All, program => new FaultPrograms(program, []).Run(), cases: 2000);
 
     [Fact]
-    [Medium]
+    [Long]
     public void The_programs_reach_the_rare_events()
     {
         HashSet<string> marks = [];
