@@ -5,8 +5,8 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// The topics of a cluster. A message that is published to a topic reaches all its subscribers on all nodes, at most once, in no order
-/// across publishers. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call or is lost.
+/// The topics of a cluster. A message that is published to a topic reaches all its subscribers on all nodes, at most once, in no
+/// order. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call or is lost.
 /// </summary>
 public sealed class TopicClient
 {
