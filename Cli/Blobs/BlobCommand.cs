@@ -11,8 +11,6 @@ namespace Wetware.Cli.Blobs;
 /// <summary><c>ww blob</c>: stores and fetches blobs, which are files that are addressed by the hash of their content.</summary>
 internal static class BlobCommand
 {
-    private const int DefaultReplicas = 3;
-
     public static Command Create() =>
         new("blob", "Store files by their content. Every node finds them, and 'ww exec' runs them by id.")
         {
@@ -42,7 +40,7 @@ internal static class BlobCommand
             await using var content = StandardInput.Open(parsed.GetValue(file) is { Length: > 0 } path ? path : "-");
             using var progress = new ProgressLine();
             var cid = await Reporting(client, progress, "sent")
-                .PutAsync(content, parsed.GetValue(hash) == "blake3" ? ContentHash.Blake3 : ContentHash.Sha256, stop);
+                .CacheAsync(content, parsed.GetValue(hash) == "blake3" ? ContentHash.Blake3 : ContentHash.Sha256, stop);
             progress.Clear();
             var copies = parsed.GetValue(replicas) == 0 ? 0 : await PinAsync(client, cid, parsed.GetValue(replicas), stop);
             result.Print(
@@ -198,7 +196,7 @@ internal static class BlobCommand
         {
             Description = help,
             HelpName = "number",
-            DefaultValueFactory = static _ => DefaultReplicas,
+            DefaultValueFactory = static _ => BlobClient.ReplicasDefault,
         };
 
     private static Argument<Cid> Id() =>

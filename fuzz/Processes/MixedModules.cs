@@ -146,7 +146,7 @@ internal sealed class MixedModules(Cluster cluster, string[] old, CancellationTo
             var (content, before) = (RandomNumberGenerator.GetBytes(BlobBytes), BytesOfOthers());
             var blob = await AskAsync(0, async session =>
             {
-                var stored = await session.Blobs.PutAsync(new MemoryStream(content), cancellationToken: end);
+                var stored = await session.Blobs.CacheAsync(new MemoryStream(content), cancellationToken: end);
                 await session.Blobs.PinAsync(stored, replicas: 1, end);
                 return stored;
             });

@@ -13,6 +13,8 @@ namespace Wetware.Client;
 /// </summary>
 public sealed class BlobClient
 {
+    internal const int ReplicasDefault = 3;
+
     private readonly ISessionSource _source;
     private readonly Action<long, long>? _progress;
 
@@ -22,10 +24,20 @@ public sealed class BlobClient
     /// <param name="progress">Called for each block in order, with the bytes so far and the total size, which is 0 if unknown.</param>
     public BlobClient WithProgress(Action<long, long> progress) => new(_source, progress);
 
-    /// <summary>
-    /// Adds content to the cache of the node, and returns its id. The content can be evicted unless you call <see cref="PinAsync"/>.
-    /// </summary>
+    /// <summary>Stores content, and returns its id. It is pinned on up to three nodes until you remove it; see <see cref="PinAsync"/>.</summary>
     public async Task<Cid> PutAsync(Stream content, ContentHash hash = ContentHash.Sha256, CancellationToken cancellationToken = default)
+    {
+        var blob = await CacheAsync(content, hash, cancellationToken).ConfigureAwait(false);
+        await PinAsync(blob, ReplicasDefault, cancellationToken).ConfigureAwait(false);
+        return blob;
+    }
+
+    /// <summary>Adds content to the cache of the node, which can evict it unless it is pinned.</summary>
+    internal async Task<Cid> CacheAsync(
+        Stream content,
+        ContentHash hash = ContentHash.Sha256,
+        CancellationToken cancellationToken = default
+    )
     {
         var (sent, total) = (0L, content.CanSeek ? content.Length - content.Position : 0);
         return (await BlobTree.WriteAsync(content, hash, PutBlockAsync, cancellationToken).ConfigureAwait(false)).Cid;

@@ -19,7 +19,7 @@ internal static class ChangeDrills
         var blobs = new List<Cid>();
         for (byte content = 0; content < 8; content++)
         {
-            blobs.Add(await session.Blobs.PutAsync(new MemoryStream([content])));
+            blobs.Add(await session.Blobs.CacheAsync(new MemoryStream([content])));
             await session.Blobs.PinAsync(blobs[^1], replicas: 1);
         }
 

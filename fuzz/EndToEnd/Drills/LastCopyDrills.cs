@@ -14,7 +14,7 @@ internal static class LastCopyDrills
         drill.HasTrouble = true;
         drill.Options = drill.Options with { LeaveOnStop = drill.Coin() };
         await drill.StartAsync(5);
-        var blob = await drill.Session.Blobs.PutAsync(new MemoryStream(new byte[100_000]));
+        var blob = await drill.Session.Blobs.CacheAsync(new MemoryStream(new byte[100_000]));
         await drill.Session.Blobs.PinAsync(blob, drill.Pick(1, 2));
         var holders = drill.Nodes.FindAll(node => Holds(node, blob));
         var others = drill.Besides([.. holders]);
@@ -46,12 +46,12 @@ internal static class LastCopyDrills
         await holder.RestartAsync(holder.Options with { BlobBytesMax = 1_000_000 });
         await drill.SettleAsync();
         await drill.ReconnectAsync(holder);
-        var large = await drill.Session.Blobs.PutAsync(new MemoryStream(new byte[100_000]));
+        var large = await drill.Session.Blobs.CacheAsync(new MemoryStream(new byte[100_000]));
         await drill.Session.Blobs.PinAsync(large, 1);
         var contents = 0;
         var unreadable = await PinAtHolderAsync();
         var small = await PinAtHolderAsync();
-        var unpinned = await drill.Session.Blobs.PutAsync(new MemoryStream([1]));
+        var unpinned = await drill.Session.Blobs.CacheAsync(new MemoryStream([1]));
         await drill.ReconnectAsync(drill.Pick(drill.Besides(holder)));
         await holder.Host.RunAsync(node =>
         {
@@ -77,7 +77,7 @@ internal static class LastCopyDrills
         {
             while (true)
             {
-                var blob = await drill.Session.Blobs.PutAsync(new MemoryStream(BitConverter.GetBytes(contents++)));
+                var blob = await drill.Session.Blobs.CacheAsync(new MemoryStream(BitConverter.GetBytes(contents++)));
                 await drill.Session.Blobs.PinAsync(blob, 1);
                 if (Holds(holder, blob))
                 {
@@ -94,7 +94,7 @@ internal static class LastCopyDrills
     {
         drill.HasTrouble = true;
         await drill.StartAsync(3);
-        var blob = await drill.Session.Blobs.PutAsync(new MemoryStream(new byte[1_000]));
+        var blob = await drill.Session.Blobs.CacheAsync(new MemoryStream(new byte[1_000]));
         await drill.Session.Blobs.PinAsync(blob, 1);
         var holder = drill.Nodes.Single(node => Holds(node, blob));
         await drill.ReconnectAsync(drill.Pick(drill.Besides(holder)));
@@ -117,7 +117,7 @@ internal static class LastCopyDrills
     {
         drill.HasTrouble = true;
         await drill.StartAsync(drill.Pick(1, 3, 3));
-        var blob = await drill.Session.Blobs.PutAsync(new MemoryStream(new byte[1_000]));
+        var blob = await drill.Session.Blobs.CacheAsync(new MemoryStream(new byte[1_000]));
         await drill.Session.Blobs.PinAsync(blob, 1);
         var holder = drill.Nodes.Single(node => Holds(node, blob));
         drill.Isolate(holder);
@@ -139,7 +139,7 @@ internal static class LastCopyDrills
         const string Report = "no running node holds 1 pinned blobs";
         drill.HasTrouble = true;
         await drill.StartAsync(3);
-        var blob = await drill.Session.Blobs.PutAsync(new MemoryStream(new byte[1_000]));
+        var blob = await drill.Session.Blobs.CacheAsync(new MemoryStream(new byte[1_000]));
         await drill.Session.Blobs.PinAsync(blob, 1);
         var holder = drill.Nodes.Single(node => Holds(node, blob));
         await drill.ReconnectAsync(drill.Pick(drill.Besides(holder)));

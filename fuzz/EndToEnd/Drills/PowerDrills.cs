@@ -85,7 +85,7 @@ internal sealed class PowerDrills(Drill drill)
     private async Task BlobAsync()
     {
         var content = RandomNumberGenerator.GetBytes(drill.Pick(100, 600_000));
-        var id = await drill.Session.Blobs.PutAsync(new MemoryStream(content));
+        var id = await drill.Session.Blobs.CacheAsync(new MemoryStream(content));
         Expect.Equal(drill.Nodes.Count, await drill.Session.Blobs.PinAsync(id, drill.Nodes.Count));
         _blobs.Add((id, content));
         CutPower();

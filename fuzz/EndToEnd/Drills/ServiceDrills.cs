@@ -160,7 +160,7 @@ internal static class ServiceDrills
     {
         await drill.StartAsync(3);
         var content = RandomNumberGenerator.GetBytes(drill.Pick(100, 600_000));
-        var blob = await drill.Session.Blobs.PutAsync(new MemoryStream(content));
+        var blob = await drill.Session.Blobs.CacheAsync(new MemoryStream(content));
         Expect.Equal(2, await drill.Session.Blobs.PinAsync(blob, 2));
         var first = drill.Nodes.Single(node => node.Peer == drill.Session.Peer);
         first.LoseDisk();

@@ -130,7 +130,7 @@ internal sealed class ServiceLoad : IAsyncDisposable
         var news = (await session.Topics.SubscribeAsync(Topic + name)).ReadAsync().GetAsyncEnumerator();
         var revision = await session.Keys.PutAsync(name, "0"u8);
         var changes = session.Keys.WatchAsync(name, revision + 1).GetAsyncEnumerator();
-        var blob = await session.Blobs.PutAsync(new MemoryStream(session.Account.Peer.Bytes.ToArray()));
+        var blob = await session.Blobs.CacheAsync(new MemoryStream(session.Account.Peer.Bytes.ToArray()));
         await session.Blobs.PinAsync(blob, 2);
         await session.Services.ProvideAsync(ServiceLocation.AtAnchor(name, $"/{_steady.Peer}/{name}"));
         var ticks = await session.Queues.OpenAsync($"ticks/{name}");

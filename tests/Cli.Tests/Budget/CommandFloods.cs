@@ -255,7 +255,7 @@ internal static class CommandFloods
             )
         );
         await flood.RepeatAsync(8, 8, (session, step) =>
-            session.Blobs.PutAsync(new MemoryStream(Padded($"{step}", 4 << 20)), cancellationToken: Limit)
+            session.Blobs.CacheAsync(new MemoryStream(Padded($"{step}", 4 << 20)), cancellationToken: Limit)
         );
         held.ForEach(static one => one.Dispose());
     }

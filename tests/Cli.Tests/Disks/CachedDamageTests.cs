@@ -16,7 +16,7 @@ public sealed class CachedDamageTests
         await node.StartAsync(null, "--scrub-interval", "1s");
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, limit);
         var content = "the only copy of this text"u8.ToArray();
-        await client.Session.Blobs.PutAsync(new MemoryStream(content), cancellationToken: limit);
+        await client.Session.Blobs.CacheAsync(new MemoryStream(content), cancellationToken: limit);
 
         Assert.True(disk.Damage(content));
 

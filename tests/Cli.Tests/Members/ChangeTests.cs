@@ -29,7 +29,7 @@ public sealed class ChangeTests(ServedNode served) : IClassFixture<ServedNode>
                 Cron = "0 3 29 2 *",
             }
         );
-        var blob = await session.Blobs.PutAsync(new MemoryStream([1, 2]));
+        var blob = await session.Blobs.CacheAsync(new MemoryStream([1, 2]));
         await session.Blobs.PinAsync(blob, 1);
         var crawl = await session.Crawls.StartAsync(new(["http://127.0.0.1:9/"]));
         await session.Crawls.CancelAsync(crawl);

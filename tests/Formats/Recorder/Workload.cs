@@ -40,7 +40,7 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         await WriteCrawlsAsync();
         await WriteScrapesAsync();
         await WriteRetriedCrawlAsync();
-        var blob = await session.Blobs.PutAsync(new MemoryStream(Bytes(300_000 + prefix.Length)), cancellationToken: limit);
+        var blob = await session.Blobs.CacheAsync(new MemoryStream(Bytes(300_000 + prefix.Length)), cancellationToken: limit);
         await session.Blobs.PinAsync(blob, 1, limit);
         await WriteProgramAsync();
         await WriteRecurringAsync();

@@ -71,7 +71,7 @@ public sealed class BlobOwnerTests
         Assert.Contains("'blobs.read'", failure.Message, StringComparison.Ordinal);
     }
 
-    private static Task<Cid> PutAsync(BlobClient blobs, int number) => blobs.PutAsync(new MemoryStream(new byte[(256 << 10) - number]));
+    private static Task<Cid> PutAsync(BlobClient blobs, int number) => blobs.CacheAsync(new MemoryStream(new byte[(256 << 10) - number]));
 
     private sealed class SilentHosts(params PeerId[] peers) : IHosts
     {

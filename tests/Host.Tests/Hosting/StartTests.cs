@@ -93,7 +93,7 @@ public sealed class StartTests : IDisposable
         {
             await node.Session.Keys.PutAsync("k", new byte[1], cancellationToken: Limit);
             Assert.Null(node.Running!.Services.Blobs.FindBlocks());
-            await node.Session.Blobs.PutAsync(new MemoryStream([1]), cancellationToken: Limit);
+            await node.Session.Blobs.CacheAsync(new MemoryStream([1]), cancellationToken: Limit);
         }
 
         await using var again = await WetwareNode.StartAsync(options, cancellationToken: Limit);

@@ -69,7 +69,7 @@ public sealed class LeanNodeTests : IDisposable
                 Limit
             );
             await full.Session.Crawls.CancelAsync(crawl, Limit);
-            blob = await full.Session.Blobs.PutAsync(new MemoryStream([1, 2, 3]), cancellationToken: Limit);
+            blob = await full.Session.Blobs.CacheAsync(new MemoryStream([1, 2, 3]), cancellationToken: Limit);
             Assert.Equal(2, await full.Session.Blobs.PinAsync(blob, replicas: 2, Limit));
 
             using var search = full.Session.Services.Find("printer");

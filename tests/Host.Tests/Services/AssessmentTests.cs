@@ -48,7 +48,7 @@ public sealed class AssessmentTests : IAsyncDisposable
         await PolicyTests.UntilPolicyAsync(node);
         await using var owner = await ClosedNodes.ConnectAsync(node, file);
         await owner.Session.Programs.StartAsync(new("job") { Grants = ["queues"] }, Roms.Load("service"));
-        await owner.Session.Blobs.PinAsync(await owner.Session.Blobs.PutAsync(new MemoryStream([1])), 1);
+        await owner.Session.Blobs.PinAsync(await owner.Session.Blobs.CacheAsync(new MemoryStream([1])), 1);
         var crawl = await owner.Session.Crawls.StartAsync(new CrawlRequest(["http://127.0.0.1:9/"]));
         await owner.Session.Queues.OpenAsync("reports");
         await owner.Session.Recurring.SetAsync(
@@ -117,7 +117,7 @@ public sealed class AssessmentTests : IAsyncDisposable
         await session.Programs.UpdateAsync("store", spec => spec with { Node = $"{one.Peer}" });
         for (byte content = 0; Critical(await session.DryRun.RemoveMemberAsync(old)).Count < 2; content++)
         {
-            await session.Blobs.PinAsync(await session.Blobs.PutAsync(new MemoryStream([content])), 1);
+            await session.Blobs.PinAsync(await session.Blobs.CacheAsync(new MemoryStream([content])), 1);
         }
 
         await RefusedAsync(session.Members.RemoveAsync(old, s_patience), "the only copy of blob");
@@ -178,6 +178,7 @@ public sealed class AssessmentTests : IAsyncDisposable
 
     [Fact]
     [NeedsVirtualTime]
+    [Long]
     public async Task A_recovery_names_the_folder_that_has_a_private_folder_or_a_blob_and_health_names_the_old_node()
     {
         Cid blob;
@@ -199,7 +200,7 @@ public sealed class AssessmentTests : IAsyncDisposable
             byte content = 0;
             do
             {
-                blob = await two.Session.Blobs.PutAsync(new MemoryStream([content++]));
+                blob = await two.Session.Blobs.CacheAsync(new MemoryStream([content++]));
                 await two.Session.Blobs.PinAsync(blob, 1);
             } while (Critical(await session.DryRun.RemoveMemberAsync(other)).Count < 2);
         }
@@ -333,7 +334,7 @@ public sealed class AssessmentTests : IAsyncDisposable
     {
         await using var node = await _cluster.StartClosedAsync("one");
         await using var client = await ClosedNodes.ConnectAsync(node, _cluster.Identity("shop", "shop").File);
-        var blob = await client.Session.Blobs.PutAsync(new MemoryStream([1]));
+        var blob = await client.Session.Blobs.CacheAsync(new MemoryStream([1]));
         Assert.Empty((await client.Session.DryRun.RemoveBlobAsync(blob)).Effects);
         await client.Session.Blobs.PinAsync(blob, 1);
         Assert.Equal(EffectKind.DataLost, Assert.Single((await client.Session.DryRun.RemoveBlobAsync(blob)).Effects).Kind);

@@ -15,6 +15,20 @@ public class BlobTests
     private const int Block = Protocol.Blobs.Limits.BlockBytesMax;
 
     [Fact]
+    public async Task A_put_pins_its_blob_until_it_is_removed()
+    {
+        await using var cluster = await ClusterSteps.MeetAsync(1, othersVote: false);
+        var blobs = cluster.Nodes[0].Session.Blobs;
+        var cid = await blobs.PutAsync(new MemoryStream([1, 2]));
+        Assert.Equal([new BlobInfo(cid, 2, 3)], await blobs.ListAsync());
+
+        await blobs.PinAsync(cid, 1);
+        Assert.Equal([new BlobInfo(cid, 2, 1)], await blobs.ListAsync());
+        Assert.True(await blobs.RemoveAsync(cid));
+        Assert.Empty(await blobs.ListAsync());
+    }
+
+    [Fact]
     [Long]
     public async Task A_pinned_program_outlives_damage_and_its_holder_and_runs_by_its_id()
     {
@@ -22,7 +36,7 @@ public class BlobTests
         var (session, program) = (cluster.Nodes[0].Session, Roms.Padded(Roms.Worker, (3 * Block) + 5));
         var reports = new List<(long Done, long Total)>();
         var blobs = session.Blobs.WithProgress((done, total) => reports.Add((done, total)));
-        var cid = await blobs.PutAsync(new MemoryStream(program), ContentHash.Blake3);
+        var cid = await blobs.CacheAsync(new MemoryStream(program), ContentHash.Blake3);
         Assert.Equal(2, await session.Blobs.PinAsync(cid, 2));
         Assert.Equal([new BlobInfo(cid, program.Length, 2)], await session.Blobs.ListAsync());
 
@@ -58,7 +72,7 @@ public class BlobTests
         const int Blocks = 80;
         await using var cluster = await ClusterSteps.MeetAsync(3, othersVote: false);
         var blobs = cluster.Nodes[0].Session.Blobs;
-        var cid = await blobs.PutAsync(new MemoryStream(Random(Blocks * Block)));
+        var cid = await blobs.CacheAsync(new MemoryStream(Random(Blocks * Block)));
         var before = OsProcess.Current.Computer.Counts.Syncs;
 
         var holders = await Task.WhenAll(blobs.PinAsync(cid, 3), cluster.Nodes[1].Session.Blobs.PinAsync(cid, 3));

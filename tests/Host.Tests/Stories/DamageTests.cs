@@ -191,7 +191,7 @@ public sealed class DamageTests
         Flip(Directory.GetFiles(cluster.Log(0), "*.log").First(static file => Find(file, Payload(Value + 1)) >= 0), Payload(Value + 1));
         await cluster.UntilAsync(0, _ => !File.Exists(snapshot));
 
-        await cluster[0].Session.Blobs.PutAsync(new MemoryStream(Payload(Value + 2)), cancellationToken: Limit);
+        await cluster[0].Session.Blobs.CacheAsync(new MemoryStream(Payload(Value + 2)), cancellationToken: Limit);
         var block = Directory.GetFiles(Path.Combine(cluster.Data(0), "blobs")).Single(static file => Find(file, Payload(Value + 2)) >= 0);
         Flip(block, Payload(Value + 2));
         await cluster.UntilAsync(0, status => !File.Exists(block) && status.Note.Length == 0);
@@ -282,7 +282,7 @@ public sealed class DamageTests
         await using var cluster = new TestCluster(s_options);
         await cluster.StartNodesAsync(0);
         await cluster.UntilAsync(0, static status => status.IsReady);
-        await cluster[0].Session.Blobs.PutAsync(new MemoryStream(Payload(0)), cancellationToken: Limit);
+        await cluster[0].Session.Blobs.CacheAsync(new MemoryStream(Payload(0)), cancellationToken: Limit);
         await cluster.StopAsync(0);
         Assert.Empty(Verifier.Verify(cluster.Data(0)).Problems);
 

@@ -266,7 +266,7 @@ public sealed class RestoreTests : IAsyncLifetime
         var ids = new List<Core.Multiformats.Cid>();
         foreach (var content in contents)
         {
-            ids.Add(await Node.Blobs.PutAsync(new MemoryStream(content), cancellationToken: Limit));
+            ids.Add(await Node.Blobs.CacheAsync(new MemoryStream(content), cancellationToken: Limit));
             await Node.Blobs.PinAsync(ids[^1], 1, Limit);
         }
 
@@ -308,7 +308,7 @@ public sealed class RestoreTests : IAsyncLifetime
         {
             await founder.WhenReadyAsync(Limit);
             var blobs = founder.Session.Blobs;
-            await blobs.PinAsync(await blobs.PutAsync(new MemoryStream([1]), cancellationToken: Limit), 1, Limit);
+            await blobs.PinAsync(await blobs.CacheAsync(new MemoryStream([1]), cancellationToken: Limit), 1, Limit);
             Assert.Empty(await BackUpAsync(founder.Session));
         }
 

@@ -21,7 +21,7 @@ internal sealed class ProgramBlobs(HeldSession? session) : IDisposable
     {
         var blobs = new WetwareSession(_held).Blobs;
         using var stream = new MemoryStream(content, writable: false);
-        var id = await blobs.PutAsync(stream, cancellationToken: stop).ConfigureAwait(false);
+        var id = await blobs.CacheAsync(stream, cancellationToken: stop).ConfigureAwait(false);
         await blobs.PinAsync(id, replicas, stop).ConfigureAwait(false);
         return id;
     }
