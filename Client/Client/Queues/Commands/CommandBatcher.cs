@@ -36,7 +36,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
     private readonly WorkQueue _continuations = new();
     private Predicate<TCommand>? _tryCancel;
-    private Uncorking? _uncork;
+    private Followed? _followed;
 
     // The number of batches whose callers are being resumed. Most of these callers send their next command at once, so a small batch waits
     // for them.
@@ -44,6 +44,10 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
     // The number of callers between Cork and Uncork.
     private int _corks;
+
+    // The number of items of Follow that wait for a thread, and since when there are some.
+    private int _following;
+    private long _followedAt;
 
     // The thread that is starting a batch. It must not run the code of callers, because no other batch can start meanwhile.
     private int _starter;
@@ -60,7 +64,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Whether commands wait for a batch, or are about to. Without the lock, this is only a hint.</summary>
-    protected bool IsGathering => Waiting > 0 || IsCorked;
+    protected bool IsGathering => Waiting > 0 || IsCorked || IsFollowed;
 
     public bool IsCorked => Volatile.Read(ref _corks) > 0;
 
@@ -69,6 +73,9 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
     /// <summary>Whether a new batch could overtake the one in flight. The new batch must then wait.</summary>
     protected virtual bool CouldOvertake => false;
+
+    /// <summary>Handlers that block can wait for threads for many seconds. The renewals of their leases must not wait as long.</summary>
+    private bool IsFollowed => Volatile.Read(ref _following) > 0 && Time.GetElapsedTime(Volatile.Read(ref _followedAt)) < s_nearMax;
 
     /// <summary>
     /// Whether to start a batch while another is in flight. If the cluster answers quickly, two small batches cost twice as much as one and
@@ -111,9 +118,13 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// </summary>
     public void Follow(IWorkItem item)
     {
-        Cork();
+        if (Interlocked.Increment(ref _following) == 1)
+        {
+            Volatile.Write(ref _followedAt, Time.GetTimestamp());
+        }
+
         _continuations.Add(item);
-        _continuations.Add(_uncork ??= new Uncorking(this));
+        _continuations.Add(_followed ??= new(this));
         _continuations.Schedule();
     }
 
@@ -127,7 +138,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     protected override bool AllowsBatch(int inFlight, bool hasCompleted)
     {
         var isAllowed =
-            (Volatile.Read(ref _resuming) + Volatile.Read(ref _corks) == 0 || HasGathered)
+            ((Volatile.Read(ref _resuming) + Volatile.Read(ref _corks) == 0 && !IsFollowed) || HasGathered)
             && (inFlight == 0 || (Volatile.Read(ref allInFlight.Value) < InFlightMax && IsWorthAnotherBatch && !CouldOvertake));
         _startedAt = isAllowed ? Time.GetTimestamp() : _startedAt;
         return isAllowed;
@@ -230,8 +241,12 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         Complete();
     }
 
-    private sealed class Uncorking(CommandBatcher<TCommand, TStatus> batcher) : IWorkItem
+    private sealed class Followed(CommandBatcher<TCommand, TStatus> batcher) : IWorkItem
     {
-        public void Run() => batcher.Uncork();
+        public void Run()
+        {
+            Invariant.Check(Interlocked.Decrement(ref batcher._following) >= 0);
+            batcher.Reconsider();
+        }
     }
 }

@@ -50,6 +50,6 @@ internal static class CyclicKeys
         }
 
         var contains = items.GetType().GetMethod(nameof(HashSet<>.Contains));
-        return ((IEnumerable)items).Cast<object?>().All(item => contains?.Invoke(items, [item]) is true);
+        return contains is null || ((IEnumerable)items).Cast<object?>().All(item => contains.Invoke(items, [item]) is true);
     }
 }
