@@ -25,7 +25,8 @@ internal static class MemberProcess
     /// <summary>A request, followed by the number of callers and the duration in milliseconds, for a <see cref="Round"/> as JSON.</summary>
     public const string Load = "load";
 
-    private const int CommandBytes = 16;
+    public const int CommandBytes = 16;
+
     private const int GateCallers = 64;
     private const int GateCommands = 128 * GateCallers;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Wetware.Host;
 using Wetware.Protocol.Machines;
+using Wetware.Raft.Log;
 
 namespace Wetware.Bench.StateMachines;
 
@@ -8,6 +9,9 @@ namespace Wetware.Bench.StateMachines;
 internal sealed class WetwareMember(WetwareNode node) : IMember
 {
     private const string Name = "count";
+
+    /// <summary>The log's cache has an array for each entry, so it grows again when small commands replace the large ones that filled it.</summary>
+    public int CommandsUntilSteady => LogLimits.CacheBytesDefault / MemberProcess.CommandBytes;
 
     public static async Task<IMember> StartAsync(string folder, int[] ports, int index) =>
         new WetwareMember(
