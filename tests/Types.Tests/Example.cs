@@ -31,6 +31,19 @@ internal sealed partial record Example(string Case, string Declarations, string 
         {
             Refusal = ".Log would come back with another value",
         },
+        new(
+            "EqualItemsByReference",
+            "public sealed record P(int X); public sealed class M { public HashSet<P> All { get; init; } = new(ReferenceEqualityComparer.Instance); }",
+            "new M { All = { new(1), new(1) } }"
+        )
+        {
+            Refusal = ".All",
+        },
+        new(
+            "OtherItemsByReference",
+            "public sealed record P(int X); public sealed class M { public HashSet<P> All { get; init; } = new(ReferenceEqualityComparer.Instance); }",
+            "new M { All = { new(1), new(2) } }"
+        ),
         new("Null", "public sealed record M;", "null!") { Refusal = "M is null" },
         new("NegatedForTheBase", "public record B(int X); public sealed record M(int X) : B(-X);", "new M(3)"),
         new(
@@ -630,6 +643,118 @@ internal sealed partial record Example(string Case, string Declarations, string 
         {
             Shown = "M { Case = A { Pair = (Read, Write, 1), One = Write } }",
         },
+        new("ListToSet", "public sealed record M(‹List¦HashSet›<int> All);", "new M([1, 2, 1])") { Refusal = "M.All has items" },
+        new(
+            "DistinctListToSet",
+            "public sealed record M(‹List¦HashSet›<int> All, List<int> Twice) { ‹¦public override string ToString() => $\"{All.Count}\";› }",
+            "new M([1, 2], [3, 3])"
+        )
+        {
+            Shown = "2",
+        },
+        new("ListToReadOnlySet", "public sealed record M(‹List¦IReadOnlySet›<int> All);", "new M(new ‹List¦HashSet›<int> { 1, 1 })")
+        {
+            Refusal = "M.All has items",
+        },
+        new(
+            "ListToImmutableSet",
+            "public sealed class M { public System.Collections.Immutable.Immutable‹List¦SortedSet›<int> All { get; init; } = []; }",
+            "new M { All = [1, 1] }"
+        )
+        {
+            Refusal = "M.All has items",
+        },
+        new("FilledListToSet", "public sealed class M { public ‹List¦HashSet›<int> All { get; } = []; }", "new M { All = { 1, 1 } }")
+        {
+            Refusal = "M.All has items",
+        },
+        new(
+            "InnerListToSet",
+            "public sealed record P(int X); public sealed record M(Dictionary<string, ‹List¦HashSet›<P>> All);",
+            "new M(new() { [\"a\"] = [new(1), new(2)], [\"b\"] = [new(1), new(1)] })"
+        )
+        {
+            Refusal = "M.All has items",
+        },
+        new(
+            "SharedItemsToSet",
+            "public sealed record P(int X); public sealed record M(‹List¦HashSet›<P> All);",
+            "new M([.. System.Linq.Enumerable.Repeat(new P(1), 2)])"
+        )
+        {
+            Refusal = "M.All has items",
+        },
+        new(
+            "ItemsGainEquality",
+            "public sealed ‹class¦record› P { public int X { get; init; } } public sealed record M(HashSet<P> All);",
+            "new M([new() { X = 1 }, new() { X = 1 }])"
+        )
+        {
+            Refusal = "M.All has items",
+        },
+        new(
+            "FilledKeysIgnoreCase",
+            "public sealed class M { public Dictionary<string, int> All { get; } = new(‹¦StringComparer.OrdinalIgnoreCase›); ‹¦public override string ToString() => $\"{All.Count}\";› }",
+            "new M { All = { [\"a\"] = 1, [\"A\"] = 2 } }"
+        )
+        {
+            Refusal = "M.All has items",
+            Shown = "2",
+        },
+        new(
+            "FilledDistinctKeysIgnoreCase",
+            "public sealed class M { public Dictionary<string, int> All { get; } = new(‹¦StringComparer.OrdinalIgnoreCase›); ‹¦public override string ToString() => $\"{All.Count}\";› }",
+            "new M { All = { [\"a\"] = 1, [\"B\"] = 2 } }"
+        )
+        {
+            Shown = "2",
+        },
+        new(
+            "PrivateKeysIgnoreCase",
+            "public sealed class M(int id) { private readonly Dictionary<string, int> _all = new(‹¦StringComparer.OrdinalIgnoreCase›); [JsonIgnore] private int? _n; public int Id { get; } = id; public IReadOnlyDictionary<string, int> All => _all; public M Add(string key) { _all[key] = _n ??= 1; return this; } }",
+            "new M(1).Add(\"a\").Add(\"A\")"
+        )
+        {
+            Refusal = "has items",
+        },
+        new(
+            "SettableKeysIgnoreCase",
+            "public sealed class M { public Dictionary<string, int> All { get; set; } = new(‹¦StringComparer.OrdinalIgnoreCase›); ‹¦public override string ToString() => $\"{All.Count}\";› }",
+            "new M { All = { [\"a\"] = 1, [\"A\"] = 2 } }"
+        )
+        {
+            Shown = "2",
+        },
+        new("KeysToNumbers", "public sealed record M(Dictionary<‹string¦int›, int> All);", "new M(new() { ‹[\"1\"] = 1, [\"01\"] = 2¦› })")
+        {
+            Refusal = "M.All has items",
+        },
+        new("LongToDouble", "public sealed record M(‹long¦double›?[] Ids);", "new M([1, 9007199254740993])")
+        {
+            Refusal = "M.Ids has a number",
+        },
+        new(
+            "QuotedLongToDouble",
+            "public sealed record M([property: JsonNumberHandling(JsonNumberHandling.WriteAsString)] ‹long¦double› Id);",
+            "new M(-9007199254740993)"
+        )
+        {
+            Refusal = "M.Id has a number",
+        },
+        new("LongKeyToDouble", "public sealed record M(Dictionary<‹long¦double›, int> All);", "new M(new() { [9007199254740993] = 1 })")
+        {
+            Refusal = "M.All has a number",
+        },
+        new("IntToFloat", "public sealed record M(‹int¦float› Id);", "new M(16777217)") { Refusal = "M.Id has a number" },
+        new("LargeDoubleToFloat", "public sealed record M(‹double¦float› Size);", "new M(‹1e300¦0›)") { Refusal = "M.Size has a number" },
+        new(
+            "HeldNumbers",
+            "public sealed record M(‹long¦double› A, ‹decimal¦double› B, double C, float D, double E) { ‹¦public override string ToString() => FormattableString.Invariant($\"{A:F0} {B} {C} {D:F0} {E}\");› }",
+            "new M(1L << 62, 19.90‹m¦›, 0.1 + 0.2, 123456792f, double.NaN)"
+        )
+        {
+            Shown = "4611686018427387904 19.9 0.30000000000000004 123456792 NaN",
+        },
         new("FlagDropped", "[Flags] public enum F { Read = 1, ‹Write¦Admin› = 2 } public sealed record M(F Rights);", "new M((F)3)")
         {
             Refusal = "F.Write",
@@ -639,7 +764,7 @@ internal sealed partial record Example(string Case, string Declarations, string 
     /// <summary>A part of each refusal; null if it must arrive.</summary>
     public string? Refusal { get; init; }
 
-    /// <summary>Its text in the later build.</summary>
+    /// <summary>Its text in the later build. With a <see cref="Refusal"/>, each entrance may have either result.</summary>
     public string? Shown { get; init; }
 
     public IEnumerable<Passage> Passages => Enum.GetValues<Entrance>().Select(entrance => new Passage(Case, 0, "", entrance));

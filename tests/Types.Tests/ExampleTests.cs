@@ -30,7 +30,7 @@ public sealed class ExampleTests
         AssertEach(Example.Changed, outcomes, static (example, outcome) =>
             outcome.Sent.Refusal is null
             && (
-                example.Refusal is null
+                example.Refusal is null || (example.Shown is not null && outcome.Refusal is null)
                     ? outcome.Received.Seen.GetValueOrDefault("probe text") == $"'{example.Shown}'"
                     : outcome.Refusal?.Contains(example.Refusal, StringComparison.Ordinal) == true
             )

@@ -64,8 +64,19 @@ internal static class Comparers
         return comparer;
     }
 
+    /// <summary>The members of a type that a reader fills in place under a comparer. It runs a constructor without parameters.</summary>
+    public static IEnumerable<(Member Member, object Comparer)> InitialOf(Shape shape) =>
+        from member in shape is { IsApplicationObject: true, IsLevel10: false, Info.CreateObject: not null } ? shape.Stored : []
+        let type = shape.Of(member.StoredType)
+        let comparer = CanHave(type) ? Of(type, shape.Behavior.InitialOf(member)) : null
+        where comparer is not null
+        select (member, comparer);
+
     /// <summary>Whether it is the class that <c>Comparer.Create</c> or <c>EqualityComparer.Create</c> returns.</summary>
     public static bool WrapsDelegate(Type type) => type.Name is "ComparisonComparer`1" or "DelegateEqualityComparer`1";
+
+    /// <summary>Null if JSON cannot name it.</summary>
+    public static string? NameOf(object? comparer) => Array.Find(s_named, one => Equals(one.Comparer, comparer)).Name;
 
     /// <summary>Returns the comparer that <see cref="Describe"/> has given a name; null for the default.</summary>
     public static object? Named(ReadOnlySpan<char> name)
@@ -186,8 +197,6 @@ internal static class Comparers
         static bool AreNames(string text) =>
             text.Split('/').All(static part => part.Length == 0 || Array.Exists(s_named, one => one.Name == part));
     }
-
-    private static string? NameOf(object? comparer) => Array.Find(s_named, one => Equals(one.Comparer, comparer)).Name;
 
     private static IEnumerable<(object Key, object? Value)> EntriesOf(object items) =>
         items switch

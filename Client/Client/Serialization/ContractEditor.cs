@@ -68,6 +68,14 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
             (!Equals(value, none) || Declarations.Try(() => get(owner) ?? owner) is not null) && should?.Invoke(owner, value) != false;
     }
 
+    /// <summary>Whether a member without a setter starts with an empty collection of its own. It may run a constructor.</summary>
+    public static bool IsFilledInPlace(Shape owner, Member member) =>
+        member is { Role: MemberRole.Backed, IsAutomatic: true }
+        && owner is { Info.CreateObject: not null, Type.IsValueType: false }
+        && owner.Behavior.InitialOf(member) is { } initial
+        && Items.Count(initial) == 0
+        && owner.Behavior.ConstantOf(member, ReferenceEquals) is null;
+
     /// <summary>Writes a zero too. One that is left out would be read as the initial value.</summary>
     public void AlwaysWrite(JsonPropertyInfo property)
     {
@@ -171,14 +179,9 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
     }
 
     private bool CanPopulate(Member member, JsonPropertyInfo property) =>
-        member is { Role: MemberRole.Backed, IsAutomatic: true }
-        && property.PropertyType is { Namespace: "System.Collections.Generic", IsClass: true }
+        property.PropertyType is { Namespace: "System.Collections.Generic", IsClass: true }
         && type.Options.ReferenceHandler is null
-        && shape.Info!.CreateObject is not null
-        && !type.Type.IsValueType
-        && shape.Behavior.InitialOf(member) is { } initial
-        && Items.Count(initial) == 0
-        && shape.Behavior.ConstantOf(member, ReferenceEquals) is null;
+        && IsFilledInPlace(shape, member);
 
     /// <summary>Whether other objects start with the very same collection, so that it must not be filled.</summary>
     private bool IsShared(Member member, object owner, object items) =>
@@ -199,7 +202,7 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
         else if (keepsInitial && initial is not null && Items.IsFillable(initial) && !IsShared(member, owner, initial))
         {
             var filled = (set is null ? Conversions.Separate : conversions).Fill(initial, Comparers.Of(shape, initial), items);
-            if (!ReferenceEquals(filled, initial))
+            if (!ReferenceEquals(Narrowing.RequireAll(shape, member, items, filled), initial))
             {
                 set!(owner, filled);
             }
@@ -208,7 +211,10 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
         {
             var target = member.Setter is null ? member.Field?.FieldType ?? member.Type : member.Type;
             items = Comparers.Adopt(shape, items, initial, conversions);
-            set(owner, target.IsInstanceOfType(items) ? items : conversions.Convert(items, target));
+            set(
+                owner,
+                target.IsInstanceOfType(items) ? items : Narrowing.RequireAll(shape, member, items, conversions.Convert(items, target))
+            );
         }
     }
 }

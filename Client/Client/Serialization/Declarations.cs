@@ -53,8 +53,11 @@ internal static class Declarations
             : [];
 
     /// <summary>Whether the application has written the <c>GetHashCode</c> of a type.</summary>
-    public static bool HasOwnHashCode(Type type) =>
-        !IsGenerated(MethodsOf(type).FirstOrDefault(static one => one.Name == nameof(GetHashCode) && one.GetParameters() is []));
+    public static bool HasOwnHashCode(Type type) => !IsGenerated(HashCodeOf(type));
+
+    /// <summary>The <c>GetHashCode</c> that the application or the compiler has given a type; null if there is none.</summary>
+    public static MethodBase? HashCodeOf(Type type) =>
+        MethodsOf(type).FirstOrDefault(static one => one.Name == nameof(GetHashCode) && one.GetParameters() is []);
 
     /// <summary>The method that a virtual call reaches on an object of a type.</summary>
     public static MethodBase OverrideOf(MethodBase called, Type owner) =>

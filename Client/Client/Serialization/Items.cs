@@ -45,7 +45,22 @@ internal static class Items
     public static bool IsUnassigned(object? value) =>
         value is ValueType and IEnumerable && IsImmutable(value.GetType()) && value.Equals(Declarations.DefaultOf(value.GetType()));
 
-    public static int Count(object items) => (items as ICollection)?.Count ?? ((IEnumerable)items).Cast<object>().Count();
+    public static int Count(object items)
+    {
+        if (items is ICollection known)
+        {
+            return known.Count;
+        }
+
+        // A set has no untyped count. Its items are not asked for, because each would be boxed.
+        var count = 0;
+        for (var all = ((IEnumerable)items).GetEnumerator(); all.MoveNext(); )
+        {
+            count++;
+        }
+
+        return count;
+    }
 
     /// <summary>Returns the collection behind a read-only view, and any other value as it is.</summary>
     public static object? Unwrap(object? value) =>

@@ -29,6 +29,9 @@ internal sealed record Loss(string Problem, string Remedy)
                 + "comparer of the initial value of a property that is no constructor's parameter"
         );
 
+    public static Loss OfFinerComparer { get; } =
+        new("has items that only its own comparer tells apart, and would come back with one of them", "declare it as a list");
+
     /// <summary>The remedy has the name under which earlier releases have stored the subclass.</summary>
     public static Loss OfSubclass(Type actual, Shape declared)
     {

@@ -20,6 +20,12 @@ internal abstract class Migration(EnumNames enums)
     /// <summary>The place that is being written, such as <c>.Lines[]</c>.</summary>
     protected string Path => string.Concat(_steps);
 
+    /// <summary>Whether that place is a member, and not an item or the whole value.</summary>
+    protected bool IsMember => _steps.FindLast(static step => step.Length > 0) is ['.', ..];
+
+    /// <summary>Checks the items and numbers that are written; null for no check.</summary>
+    public Narrowing? Narrowing { get; set; }
+
     /// <summary>Whether unions and options stay as they are, as in release 0.8.</summary>
     protected virtual bool SkipsCases => false;
 
@@ -61,6 +67,7 @@ internal abstract class Migration(EnumNames enums)
 
             Output.WriteEndArray();
             _steps.RemoveAt(_steps.Count - 1);
+            Narrowing?.Expect(IsMember ? shape.InSnapshot : shape, json.GetArrayLength());
         }
         else if (
             shape is { HasItems: true } or { Kind: ShapeKind.Object } or { Cases.Union: not null }
@@ -71,6 +78,11 @@ internal abstract class Migration(EnumNames enums)
         }
         else
         {
+            if (shape is not null)
+            {
+                Narrowing?.RequireNumber(shape, JsonMarshal.GetRawUtf8Value(json).Trim((byte)'"'));
+            }
+
             json.WriteTo(Output);
         }
     }
@@ -82,11 +94,21 @@ internal abstract class Migration(EnumNames enums)
         Output.WriteStartObject();
         if (declared.HasItems)
         {
+            var keys = 0;
             foreach (var property in json.EnumerateObject())
             {
                 var isList = property.NameEquals("$values");
-                WriteProperty(property.Name, property.Value, isList ? declared : declared.Item, isList ? "" : "[]");
+                var isId = property.NameEquals("$id");
+                var type = isList ? declared : declared.Item;
+                WriteProperty(property.Name, property.Value, isId && Narrowing is not null ? null : type, isList ? "" : "[]");
+                if (!isList && !isId && declared.Key is { } key)
+                {
+                    keys++;
+                    Narrowing?.RequireNumber(key, JsonMarshal.GetRawUtf8PropertyName(property));
+                }
             }
+
+            Narrowing?.Expect(IsMember ? declared.InSnapshot : declared, keys);
         }
         else if (declared.Cases.Union is { } union)
         {
@@ -154,7 +176,10 @@ internal abstract class Migration(EnumNames enums)
     protected void WriteMember(string name, JsonElement value, Shape owner, Member member, Type type)
     {
         var isOwn = !member.HasConverter || EnumNames.TakesNames(member.Property!.CustomConverter!);
+        var outer = Narrowing?.At;
+        Narrowing?.At = new(owner, member);
         WriteProperty(name, value, isOwn ? owner.Of(type) : null, $".{member.SourceName}");
+        Narrowing?.At = outer!.Value;
     }
 
     protected void WriteProperty(string name, JsonElement value, Shape? shape = null, string step = "")

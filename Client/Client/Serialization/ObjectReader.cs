@@ -372,7 +372,7 @@ internal sealed class ObjectReader
     }
 
     /// <summary>A collection may have been read as another type, which its setter converts.</summary>
-    private static object? ArgumentOf(Slot slot, object owner, object? value)
+    private object? ArgumentOf(Slot slot, object owner, object? value)
     {
         var member = slot.Member!;
         if (value is null || member.Type.IsInstanceOfType(value))
@@ -382,7 +382,7 @@ internal sealed class ObjectReader
 
         return member.StoredType != member.Type && member.Field!.FieldType.IsInstanceOfType(value) && Show(value) is { } shown
             ? shown
-            : Conversions.Separate.Convert(value, member.Type);
+            : Narrowing.RequireAll(_shape, member, value, Conversions.Separate.Convert(value, member.Type));
 
         object? Show(object stored)
         {

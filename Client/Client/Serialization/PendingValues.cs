@@ -21,6 +21,9 @@ internal sealed class PendingValues
     /// <summary>Whether that trial has shown that they change nothing.</summary>
     public bool TrustsConstructors { get; set; }
 
+    /// <summary>Counts the items of the read that is running; null if it needs no count.</summary>
+    public Narrowing? Narrowing { get; set; }
+
     /// <summary>Surrounds a read, so that an exception leaves no value behind.</summary>
     public Scope Enter() => new(this, _count);
 

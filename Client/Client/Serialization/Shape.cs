@@ -80,7 +80,13 @@ internal sealed class Shape
     /// <summary>The shape of a collection's items, or of a dictionary's values.</summary>
     public Shape Item => field ??= Of(Info!.ElementType!);
 
-    public Shape? Key => Info?.KeyType is { } key ? Of(key) : null;
+    public Shape? Key => field ??= Info?.KeyType is { } key ? Of(key) : null;
+
+    /// <summary>The shape as which a message reads a member of this type.</summary>
+    public Shape InMessage => field ??= Of(Items.SurrogateOf(this) ?? Type);
+
+    /// <summary>The shape as which a snapshot reads a member of this type.</summary>
+    public Shape InSnapshot => field ??= Of(Items.StoredSurrogateOf(this) ?? Type);
 
     public Cases Cases => field ??= new(this);
 

@@ -76,6 +76,10 @@ internal sealed class MessageContracts
         {
             WriteGuards.RequireType(type, shape);
         }
+        else if (_use == ContractUse.Read)
+        {
+            Narrowing.CountItems(type, shape);
+        }
 
         if (shape.IsApplicationObject)
         {

@@ -75,6 +75,17 @@ internal sealed class MessageJson
     /// <summary>Idempotency records keep these hashes across releases, so they have the initial values that release 0.9 finds.</summary>
     public MessageDigest Digest => field ??= new(Level10Shape);
 
+    /// <summary>The keys of a dictionary of strings differ in JSON, so only a comparer can merge them.</summary>
+    private ReadLimits Limits =>
+        field ??= _isLevel10
+            ? new(MayMerge: false, Digits: null)
+            : new(
+                _parts.Exists(static one =>
+                    (Narrowing.Merges(one) && (one.Key?.Type != typeof(string) || one.IsSorted)) || Comparers.InitialOf(one).Any()
+                ),
+                _parts.Min(Narrowing.DigitsRoundedBy)
+            );
+
     private JsonTypeInfo ExactReader => field ??= _reading.Exact.GetTypeInfo(Info.Type);
 
     private JsonTypeInfo TolerantReader => field ??= _reading.Tolerant.GetTypeInfo(Info.Type);
@@ -134,8 +145,21 @@ internal sealed class MessageJson
     /// <param name="json">The JSON.</param>
     /// <param name="log">Is told of the data for which this build has no member.</param>
     /// <param name="findRename">Decides whether an object looks renamed; null for the present rule.</param>
-    /// <exception cref="JsonException">It is invalid, or looks renamed.</exception>
-    public T? Read<T>(ReadOnlySpan<byte> json, LossLog? log, RenameRule? findRename)
+    /// <exception cref="JsonException">It is invalid, looks renamed, or has more than the type can hold.</exception>
+    public T? Read<T>(ReadOnlySpan<byte> json, LossLog? log, RenameRule? findRename) =>
+        Limits.MayMerge || (Limits.Digits is { } digits && Narrowing.MayHaveLargeNumber(json, digits))
+            ? ReadAndCount<T>(json, log, findRename)
+            : ReadValue<T>(json, log, findRename);
+
+    private T? ReadAndCount<T>(ReadOnlySpan<byte> json, LossLog? log, RenameRule? findRename)
+    {
+        var narrowing = new Narrowing(Shape, roundsFractions: true);
+        var value = narrowing.Read(json, json => ReadValue<T>(json, log, findRename));
+        UnplacedData.Check(json, Shape, narrowing);
+        return value;
+    }
+
+    private T? ReadValue<T>(ReadOnlySpan<byte> json, LossLog? log, RenameRule? findRename)
     {
         using var scope = PendingValues.Current.Enter();
         if (_tolerantReadsLeft > 0)
@@ -164,12 +188,14 @@ internal sealed class MessageJson
         {
             try
             {
+                PendingValues.Current.Narrowing?.Restart();
                 value = JsonSerializer.Deserialize(json, (JsonTypeInfo<T>)TolerantReader);
             }
             catch (JsonException) when (_parts.Exists(static one => one.Derived.Length > 0))
             {
                 // A subclass may have another of its names, and another program may have added metadata.
                 json = MessageMigration.Rewrite(json, Shape, new("", [], isStrict: false));
+                PendingValues.Current.Narrowing?.Restart();
                 value = JsonSerializer.Deserialize(json, (JsonTypeInfo<T>)TolerantReader);
             }
         }
@@ -289,4 +315,8 @@ internal sealed class MessageJson
             return UnsupportedMembers.Unreadable(failure);
         }
     }
+
+    /// <param name="MayMerge">Whether a set or a dictionary may merge items.</param>
+    /// <param name="Digits">The fewest digits of a whole number that may be rounded; null if none is.</param>
+    private sealed record ReadLimits(bool MayMerge, int? Digits);
 }

@@ -12,6 +12,7 @@ internal struct UnplacedData
     private const int PathsMax = 64;
 
     private bool _skipsCases;
+    private Narrowing? _narrowing;
 
     // The objects that may look renamed, with their positions in the JSON. Inner ones come first.
     private List<(Shape Shape, int Start)>? _suspects;
@@ -29,6 +30,15 @@ internal struct UnplacedData
         var reader = Layout.Open(json);
         found.Visit(ref reader, type, step: "");
         return found;
+    }
+
+    /// <summary>Refuses a message that has been read if its members have not kept all its items and numbers.</summary>
+    /// <exception cref="JsonException">They have not.</exception>
+    public static void Check(ReadOnlySpan<byte> json, Shape type, Narrowing narrowing)
+    {
+        var reader = Layout.Open(json);
+        new UnplacedData { _narrowing = narrowing }.Visit(ref reader, type, step: "");
+        narrowing.RequireItems();
     }
 
     /// <summary>Returns the first object of a message that looks renamed; null if there is none, or if the JSON is malformed.</summary>
@@ -76,14 +86,10 @@ internal struct UnplacedData
                 VisitObject(ref reader, shape!.Layout.FindType(reader));
                 break;
             case (JsonTokenType.StartObject, ShapeKind.Dictionary) or (JsonTokenType.StartArray, ShapeKind.Collection):
-                while (reader.Read() && reader.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray))
-                {
-                    if (reader.TokenType != JsonTokenType.PropertyName)
-                    {
-                        Visit(ref reader, shape!.Item, "[]");
-                    }
-                }
-
+                VisitItems(ref reader, shape!, isMember: step is not ("" or "[]"));
+                break;
+            case (JsonTokenType.Number or JsonTokenType.String, ShapeKind.Leaf):
+                _narrowing?.RequireNumber(shape!, reader.ValueSpan);
                 break;
             default:
                 reader.Skip();
@@ -101,12 +107,31 @@ internal struct UnplacedData
         }
     }
 
+    private void VisitItems(ref Utf8JsonReader reader, Shape shape, bool isMember)
+    {
+        var (items, key) = (0, _narrowing is null ? null : shape.Key);
+        while (reader.Read() && reader.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray))
+        {
+            if (reader.TokenType != JsonTokenType.PropertyName)
+            {
+                items++;
+                Visit(ref reader, shape.Item, "[]");
+            }
+            else if (key is not null)
+            {
+                _narrowing!.RequireNumber(key, reader.ValueSpan);
+            }
+        }
+
+        _narrowing?.Expect(isMember ? shape.InMessage : shape, items);
+    }
+
     private void VisitObject(ref Utf8JsonReader reader, Shape shape)
     {
         var layout = shape.Layout;
         var start = (int)reader.TokenStartIndex;
         var isSuspect = shape.Behavior.Views.Length > 0;
-        var found = -1;
+        var (found, outer) = (-1, _narrowing?.At);
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             found = layout.Find(ref reader, found + 1);
@@ -124,9 +149,15 @@ internal struct UnplacedData
                 }
             }
 
-            Visit(ref reader, slot?.Value, slot?.Member.SourceName ?? "");
+            _narrowing?.At = new(shape, slot?.Member);
+            Visit(
+                ref reader,
+                _narrowing is not null && slot is { Member.IsOneWay: true } ? null : slot?.Value,
+                slot?.Member.SourceName ?? ""
+            );
         }
 
+        _narrowing?.At = outer!.Value;
         if (isSuspect)
         {
             (_suspects ??= []).Add((shape, start));

@@ -129,6 +129,11 @@ internal static class WriteGuards
             shape.IsApplicationObject
             && shape.Construction.ParameterOf(member) is null
             && (member.Role != MemberRole.Settable || Comparers.CanHave(stored));
+        var isFilled = new Lazy<bool>(
+            () =>
+                stored.Type is { Namespace: "System.Collections.Generic", IsClass: true } && ContractEditor.IsFilledInPlace(shape, member),
+            LazyThreadSafetyMode.PublicationOnly
+        );
         var isSimple = !stored.Item.HoldsComparers && !Items.IsView(stored.Type);
         var get = member.Role == MemberRole.Settable ? member.Property!.Get! : member.GetStored;
         type.OnSerializing += owner =>
@@ -146,7 +151,7 @@ internal static class WriteGuards
             }
 
             var names = hasNames ? Comparers.Describe(stored, items, initial?.Comparer) : null;
-            if (FindLoss(stored, items, names, initial?.Items) is { } loss)
+            if (FindLoss(stored, items, names, initial?.Items, isFilled.Value) is { } loss)
             {
                 throw new LossException(loss.In(member));
             }
@@ -158,7 +163,8 @@ internal static class WriteGuards
     /// <param name="items">The collection.</param>
     /// <param name="names">What <see cref="Comparers.Describe"/> has written for it.</param>
     /// <param name="initial">The collection whose class and comparer the reader takes; null for the defaults.</param>
-    public static Loss? FindLoss(Shape declared, object? items, ReadOnlySpan<char> names, object? initial)
+    /// <param name="isFilled">Whether the reader adds the items straight to such a collection.</param>
+    public static Loss? FindLoss(Shape declared, object? items, ReadOnlySpan<char> names, object? initial, bool isFilled = false)
     {
         if (items is null || !declared.HoldsComparers || Items.IsUnassigned(items))
         {
@@ -179,8 +185,20 @@ internal static class WriteGuards
             return Loss.OfComparer;
         }
 
+        if (expected is not null && !isFilled && MergesByDefault(declared, source))
+        {
+            return Loss.OfFinerComparer;
+        }
+
         return declared.Item.HoldsComparers ? FindInnerLoss(declared, items, end < 0 ? default : names[(end + 1)..]) : null;
     }
+
+    /// <summary>The reader first puts the items into a collection with the default comparer. For hashed strings, none is finer.</summary>
+    private static bool MergesByDefault(Shape declared, object items) =>
+        Narrowing.Merges(declared.InMessage)
+        && declared.Of(items.GetType()).ComparerProperty?.PropertyType != typeof(IEqualityComparer<string>)
+        && Declarations.Try(() => Items.Convert(items, declared.InMessage.ReadEmpty()!.GetType())) is { } read
+        && Items.Count(read) < Items.Count(items);
 
     private static bool Shows(Shape type, object? stored, object? shown)
     {

@@ -44,7 +44,7 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
 
     /// <summary>
     /// The names and types that decide how a snapshot is read. A subclass counts if it is not stored under the name of its class, because
-    /// an older snapshot may have it under that.
+    /// an older snapshot may have it under that. So do a comparer and a key's own equality, which may merge stored items.
     /// </summary>
     public static IEnumerable<(string, Type)> SchemaOf(Shape shape) =>
         [
@@ -53,6 +53,11 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             .. from one in shape.Derived
             where one.TypeDiscriminator is string name && name != one.DerivedType.Name
             select ($"{one.TypeDiscriminator}", one.DerivedType),
+            .. from one in Comparers.InitialOf(shape)
+            select ($"{one.Member.Name}{Comparers.Suffix} {Comparers.NameOf(one.Comparer)}", one.Comparer.GetType()),
+            .. from key in (Shape[])(!shape.IsLevel10 && Narrowing.Merges(shape) ? [shape.Key ?? shape.Item] : [])
+            where key.IsApplicationObject && Declarations.HashCodeOf(key.Type) is not null
+            select (nameof(Equals), key.Type),
         ];
 
     private JsonSerializerOptions OptionsWith(ReferenceHandler? references)
@@ -89,6 +94,11 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
         if (type.Kind == JsonTypeInfoKind.Union && shapes.Of(type.Type) is { IsUnion: true, IsReadable: true } union)
         {
             type.TypeClassifier = union.Cases.ClassifyStored;
+        }
+
+        if (type.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary)
+        {
+            Narrowing.CountItems(type, shapes.Of(type.Type));
         }
 
         if (Nullable.GetUnderlyingType(type.Type) is not null || shapes.Of(type.Type) is not { Kind: ShapeKind.Object } shape)

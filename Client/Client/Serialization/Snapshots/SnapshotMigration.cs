@@ -57,7 +57,7 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
         }
     }
 
-    protected override Shape ItemOf(Shape collection) => collection.Of(Items.StoredSurrogateOf(collection) ?? collection.Type).Item;
+    protected override Shape ItemOf(Shape collection) => collection.InSnapshot.Item;
 
     /// <summary>Writes a shared object at the first place that this build reads, and a reference at each later one.</summary>
     protected override void WriteObject(JsonElement json, Shape declared)

@@ -21,7 +21,6 @@ internal sealed class StateJson
     private readonly SnapshotContracts _contracts;
     private readonly Type _type;
     private readonly List<Shape> _parts;
-    private readonly string _schema;
     private readonly string _enums;
     private readonly Type[] _flags;
     private readonly bool _isClosed;
@@ -38,12 +37,14 @@ internal sealed class StateJson
         Shape = contracts.Shapes.Of(type);
         _parts = Shape.InSnapshots();
         _keepsArrays = isClosed && _parts.Exists(static one => SharedArrays.Converts(one.Type));
-        _schema = TypeReview.SchemaOf(_parts, SnapshotContracts.SchemaOf).ToString("x", CultureInfo.InvariantCulture);
         _flags = [.. EnumNames.Among(isClosed ? _parts : [], areFlags: true)];
         _enums = EnumNames.Describe(EnumNames.Among(_parts).Concat(_flags)) + EnumNames.DescribeClasses(_parts);
     }
 
     public Shape Shape { get; }
+
+    /// <summary>It may need a constructor, which must not run at the start.</summary>
+    private string Schema => field ??= TypeReview.SchemaOf(_parts, SnapshotContracts.SchemaOf).ToString("x", CultureInfo.InvariantCulture);
 
     /// <exception cref="JsonException">It has an unlisted subclass.</exception>
     public void Save(Stream output, object? state)
@@ -68,7 +69,7 @@ internal sealed class StateJson
         var options = OptionsOf(_contracts, layout);
         using var ids = layout == GraphWithArrays ? _contracts.Arrays.Enter() : null;
         var state =
-            schema == _schema && !Array.Exists(_flags, names.Differs)
+            schema == Schema && !Array.Exists(_flags, names.Differs)
                 ? JsonSerializer.Deserialize(input, options.GetTypeInfo(_type))
                 : Migrate(input, options, new(names, options, hasComputed: false), log);
         if (layout != Tree && _parts.Exists(CyclicKeys.CanBeIn))
@@ -153,7 +154,7 @@ internal sealed class StateJson
 
         var writing = _contracts.Writing;
         using var ids = layout == GraphWithArrays ? writing.Arrays.Enter(arrays) : null;
-        output.Write(Encoding.UTF8.GetBytes($"{(char)Mark}{layout} {_schema} {_enums}\n"));
+        output.Write(Encoding.UTF8.GetBytes($"{(char)Mark}{layout} {Schema} {_enums}\n"));
         JsonSerializer.Serialize(output, state, OptionsOf(writing, layout).GetTypeInfo(_type));
         return true;
     }
@@ -162,17 +163,19 @@ internal sealed class StateJson
     {
         using var scope = PendingValues.Current.Enter();
         using var document = JsonDocument.Parse(json, new() { MaxDepth = SnapshotContracts.DepthMax });
+        var narrowing = migration.Narrowing = _isClosed ? new(Shape, roundsFractions: false) : null;
         var rewritten = migration.Rewrite(document.RootElement, Shape).ToArray();
-        var state =
-            _isClosed && options.ReferenceHandler is not null
-                ? ConstructorTrial.Load(Shape, () => ReadRewritten(rewritten, options))
-                : ReadRewritten(rewritten, options);
+        var state = _isClosed && options.ReferenceHandler is not null ? ConstructorTrial.Load(Shape, Read) : Read();
+        narrowing?.RequireItems();
         foreach (var path in migration.Unplaced)
         {
             log?.WarnUnplaced(Shape.Name + path);
         }
 
         return state;
+
+        object? Read() =>
+            narrowing is null ? ReadRewritten(rewritten, options) : narrowing.Read(rewritten, all => ReadRewritten(all, options));
     }
 
     private object? ReadRewritten(ReadOnlySpan<byte> json, JsonSerializerOptions options)
