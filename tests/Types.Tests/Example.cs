@@ -33,11 +33,23 @@ internal sealed partial record Example(string Case, string Declarations, string 
         },
         new(
             "EqualItemsByReference",
-            "public sealed record P(int X); public sealed class M { public HashSet<P> All { get; init; } = new(ReferenceEqualityComparer.Instance); }",
-            "new M { All = { new(1), new(1) } }"
+            "public sealed record P(int X); public sealed class M { public HashSet<P> All { get; init; } = new(ReferenceEqualityComparer.Instance); public int N { get; } public M(int n) => N = n; }",
+            "new M(1) { All = { new(1), new(1) } }"
         )
         {
             Refusal = ".All",
+        },
+        new(
+            "DifferInIgnored",
+            "public sealed record P(int X) { [JsonIgnore] public int? Y { get; init; } } public sealed record M(HashSet<P> All);",
+            "new M([new(1) { Y = 1 }, new(1) { Y = 2 }])"
+        )
+        {
+            Refusal = ".All",
+        },
+        new("InfiniteKey", "public sealed record M(Dictionary<double, int> All);", "new M(new() { [double.PositiveInfinity] = 1 })")
+        {
+            Refusal = ".All[] has a key",
         },
         new(
             "OtherItemsByReference",
@@ -754,6 +766,47 @@ internal sealed partial record Example(string Case, string Declarations, string 
         )
         {
             Shown = "4611686018427387904 19.9 0.30000000000000004 123456792 NaN",
+        },
+        new("CaseToDouble", "public union U(‹long¦double›, string); public sealed record M(U Id);", "new M(9007199254740993)")
+        {
+            Refusal = "M.Id has a number",
+        },
+        new(
+            "TextBesideDouble",
+            "public union U(double, string); public sealed record M(U Id‹¦, int N = 0›) { ‹¦public override string ToString() => $\"{Id.Value}\";› }",
+            "new M(\"9007199254740993\")"
+        )
+        {
+            Shown = "9007199254740993",
+        },
+        new("ArrayToMemory", "public sealed record M(‹int[]¦Memory<float>› All);", "new M(‹[16777217]¦default›)")
+        {
+            Refusal = "M.All has a number",
+        },
+        new(
+            "ConstructorMakesSet",
+            "‹public sealed record M(List<string> All);¦public sealed class M(IEnumerable<string> all) { private readonly HashSet<string> _all = new(all); public IEnumerable<string> All => _all; }›",
+            "new M([\"a\", \"a\"])"
+        )
+        {
+            Refusal = "has items",
+        },
+        new(
+            "SetterMakesSet",
+            "public sealed class M { ‹public List<string> All { get; set; } = [];¦private HashSet<string> _all = []; public HashSet<string> All { get => _all; set => _all = new(value, StringComparer.OrdinalIgnoreCase); } public override string ToString() => $\"{All.Count}\";› }",
+            "new M { All = [\"a\", \"A\"] }"
+        )
+        {
+            Refusal = "has items",
+            Shown = "2",
+        },
+        new(
+            "ExtensionDataIgnoresCase",
+            "public sealed class M { [JsonExtensionData] public Dictionary<string, System.Text.Json.JsonElement> All { get; set; } = new(‹¦StringComparer.OrdinalIgnoreCase›); }",
+            "new M { All = { [\"a\"] = System.Text.Json.JsonElement.Parse(\"1\"), [\"A\"] = System.Text.Json.JsonElement.Parse(\"2\") } }"
+        )
+        {
+            Refusal = "M.All has items",
         },
         new("FlagDropped", "[Flags] public enum F { Read = 1, ‹Write¦Admin› = 2 } public sealed record M(F Rights);", "new M((F)3)")
         {

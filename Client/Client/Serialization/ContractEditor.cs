@@ -68,13 +68,28 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
             (!Equals(value, none) || Declarations.Try(() => get(owner) ?? owner) is not null) && should?.Invoke(owner, value) != false;
     }
 
-    /// <summary>Whether a member without a setter starts with an empty collection of its own. It may run a constructor.</summary>
+    /// <summary>
+    /// Whether a member starts with an empty collection of its own, which a reader keeps. With a setter, it does so only under a comparer
+    /// that tells apart whatever another one does. It may run a constructor.
+    /// </summary>
     public static bool IsFilledInPlace(Shape owner, Member member) =>
-        member is { Role: MemberRole.Backed, IsAutomatic: true }
+        member is { IsAutomatic: true }
+        && (
+            member.Role == MemberRole.Backed
+            || (member.Role == MemberRole.Settable && Comparers.CanHave(owner.Of(member.Type)) && !owner.IsLevel10)
+        )
         && owner is { Info.CreateObject: not null, Type.IsValueType: false }
         && owner.Behavior.InitialOf(member) is { } initial
         && Items.Count(initial) == 0
-        && owner.Behavior.ConstantOf(member, ReferenceEquals) is null;
+        && owner.Behavior.ConstantOf(member, ReferenceEquals) is null
+        && (
+            member.Role == MemberRole.Backed
+            || (
+                Comparers.Of(owner, initial) is { } comparer
+                && (comparer is ReferenceEqualityComparer || comparer.Equals(StringComparer.Ordinal))
+                && owner.Stored.Count(one => ReferenceEquals(Items.Unwrap(owner.Behavior.InitialOf(one)), initial)) == 1
+            )
+        );
 
     /// <summary>Writes a zero too. One that is left out would be read as the initial value.</summary>
     public void AlwaysWrite(JsonPropertyInfo property)
@@ -120,6 +135,10 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
         if (member is { Role: MemberRole.Settable, IsAutomatic: false } && property.Set is { } own)
         {
             property.Set = UnsupportedMembers.Naming($"{shape.Name}.{member.SourceName}", own);
+            if (hasItems)
+            {
+                property.Set += (owner, items) => Narrowing.RequireKept(shape, member, owner, items);
+            }
         }
     }
 

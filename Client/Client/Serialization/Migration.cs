@@ -55,7 +55,7 @@ internal abstract class Migration(EnumNames enums)
         {
             Output.WriteNumberValue(enums.Translate(shape.Type, json.GetDecimal()));
         }
-        else if (shape is { HasItems: true } && json.ValueKind == JsonValueKind.Array)
+        else if (shape is not null && (shape.HasItems || Rounding.IsMemory(shape)) && json.ValueKind == JsonValueKind.Array)
         {
             var item = ItemOf(shape);
             _steps.Add("[]");
@@ -80,7 +80,11 @@ internal abstract class Migration(EnumNames enums)
         {
             if (shape is not null)
             {
-                Narrowing?.RequireNumber(shape, JsonMarshal.GetRawUtf8Value(json).Trim((byte)'"'));
+                Narrowing?.RequireNumber(
+                    shape,
+                    JsonMarshal.GetRawUtf8Value(json).Trim((byte)'"'),
+                    isQuoted: json.ValueKind != JsonValueKind.Number
+                );
             }
 
             json.WriteTo(Output);
@@ -104,7 +108,7 @@ internal abstract class Migration(EnumNames enums)
                 if (!isList && !isId && declared.Key is { } key)
                 {
                     keys++;
-                    Narrowing?.RequireNumber(key, JsonMarshal.GetRawUtf8PropertyName(property));
+                    Narrowing?.RequireNumber(key, JsonMarshal.GetRawUtf8PropertyName(property), isQuoted: true);
                 }
             }
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -24,37 +22,6 @@ internal sealed class Narrowing(Shape root, bool roundsFractions)
         shape.Kind == ShapeKind.Dictionary
         || (shape.Kind == ShapeKind.Collection && shape.Type.Name.EndsWith("Set`1", StringComparison.Ordinal));
 
-    /// <summary>The fewest digits of a whole number that a type may round; null if it rounds none.</summary>
-    public static int? DigitsRoundedBy(Shape shape) =>
-        shape switch
-        {
-            _ when shape.Type == typeof(double) => 16,
-            _ when shape.Type == typeof(float) => 8,
-            _ when shape.Type == typeof(Half) => 4,
-            _ => null,
-        };
-
-    /// <summary>Whether JSON may have a whole number of that many digits, or a large exponent. It looks at few of the bytes.</summary>
-    public static bool MayHaveLargeNumber(ReadOnlySpan<byte> json, int digits)
-    {
-        for (var at = digits - 1; at < json.Length; at += digits)
-        {
-            if (char.IsAsciiDigit((char)json[at]))
-            {
-                var start = json[..at].LastIndexOfAnyExceptInRange((byte)'0', (byte)'9') + 1;
-                var length = json[start..].IndexOfAnyExceptInRange((byte)'0', (byte)'9') is >= 0 and var end ? end : json.Length - start;
-                if (length >= digits && json[..start] is not [.., (byte)'.'])
-                {
-                    return true;
-                }
-
-                at = start + length;
-            }
-        }
-
-        return json.IndexOf("E+"u8) >= 0;
-    }
-
     /// <summary>Lets the contract of a set or a dictionary report its items.</summary>
     public static void CountItems(JsonTypeInfo type, Shape shape)
     {
@@ -70,6 +37,21 @@ internal sealed class Narrowing(Shape root, bool roundsFractions)
         owner.IsLevel10 || ReferenceEquals(read, made) || Items.Count(made) >= Items.Count(read)
             ? made
             : throw Merged([new(owner, member)]);
+
+    /// <summary>Like <see cref="RequireAll"/>, after a hand-written setter or constructor has had a member's items.</summary>
+    public static void RequireKept(Shape shape, Member member, object owner, object? read)
+    {
+        if (
+            !shape.IsLevel10
+            && read is not null
+            && shape.Of(read.GetType()).HasItems
+            && (member.Field?.GetValue(owner) ?? Declarations.Try(() => member.Get(owner))) is { } kept
+            && Merges(shape.Of(kept.GetType()))
+        )
+        {
+            _ = RequireAll(shape, member, read, kept);
+        }
+    }
 
     /// <summary>Reads a value, and counts the items that it gets.</summary>
     public T Read<T>(ReadOnlySpan<byte> json, Func<ReadOnlySpan<byte>, T> read)
@@ -116,21 +98,16 @@ internal sealed class Narrowing(Shape root, bool roundsFractions)
         }
     }
 
-    /// <summary>Checks the text of a value or a key at <see cref="At"/>.</summary>
+    /// <summary>Checks a value or a key at <see cref="At"/>.</summary>
     /// <exception cref="JsonException">It is a number that its type would change.</exception>
-    public void RequireNumber(Shape type, ReadOnlySpan<byte> text)
+    public void RequireNumber(Shape type, ReadOnlySpan<byte> text, bool isQuoted)
     {
-        var holds = type switch
+        foreach (var part in type.IsUnion && !isQuoted ? type.Cases.Parts : [])
         {
-            { Kind: not ShapeKind.Leaf } => true,
-            _ when text.Length < (DigitsRoundedBy(type) ?? int.MaxValue) && IsWhole(text) => true,
-            { HasConverter: true } => true,
-            _ when type.Type == typeof(double) => Holds<double>(text),
-            _ when type.Type == typeof(float) => Holds<float>(text),
-            _ when type.Type == typeof(Half) => Holds<Half>(text),
-            _ => type.Type != typeof(decimal) || Holds<decimal>(text),
-        };
-        if (!holds)
+            RequireNumber(part.Shape, text, isQuoted);
+        }
+
+        if (!Rounding.Holds(type, text, roundsFractions))
         {
             throw new JsonException(
                 $"{At} has a number that a {type.Name} would change; declare a type that holds it, such as its earlier one"
@@ -138,37 +115,25 @@ internal sealed class Narrowing(Shape root, bool roundsFractions)
         }
     }
 
-    private static bool IsWhole(ReadOnlySpan<byte> number) => !number.ContainsAny(".eE"u8);
+    /// <summary>Checks the names that go into the extension data of an object.</summary>
+    /// <exception cref="JsonException">Its comparer takes two of them for equal.</exception>
+    public static void RequireKeys(Shape owner, IEnumerable<string> names)
+    {
+        if (
+            owner.ExtensionData is { } data
+            && Comparers.Of(owner.Of(data.Type), owner.Behavior.InitialOf(data)) is IEqualityComparer<string> comparer
+            && names.Distinct(StringComparer.Ordinal).CountBy(static name => name, comparer).Any(static one => one.Value > 1)
+        )
+        {
+            throw Merged([new(owner, data)]);
+        }
+    }
 
     private static JsonException Merged(List<Place> places) =>
         new(
             $"{string.Join(" or ", places)} has items or keys that it takes for equal, and would keep only one; "
                 + "declare a list, or keep its earlier type and comparer"
         );
-
-    private bool Holds<T>(ReadOnlySpan<byte> text)
-        where T : INumberBase<T>
-    {
-        var invariant = CultureInfo.InvariantCulture;
-        if (!T.TryParse(text, NumberStyles.Float, invariant, out var value) || !text.ContainsAnyInRange((byte)'1', (byte)'9'))
-        {
-            return true;
-        }
-
-        var isWhole = IsWhole(text);
-        if (!T.IsFinite(value) || (roundsFractions && !isWhole))
-        {
-            return T.IsFinite(value);
-        }
-
-        // 2^63 is held both as 9223372036854775808, and as 9223372036854776000, which JavaScript writes.
-        Span<byte> shown = stackalloc byte[320];
-        return (value.TryFormat(shown, out var length, "", invariant) && AreEqual(text, shown[..length]))
-            || (isWhole && value.TryFormat(shown, out length, "F0", invariant) && AreEqual(text, shown[..length]));
-
-        static bool AreEqual(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
-            one.SequenceEqual(other) || JsonElement.DeepEquals(JsonElement.Parse(one), JsonElement.Parse(other));
-    }
 
     private Tally TallyOf(Shape collection)
     {

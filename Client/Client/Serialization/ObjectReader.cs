@@ -404,6 +404,11 @@ internal sealed class ObjectReader
         }
 
         var member = slot.Member!;
+        if (!member.IsAutomatic && !slot.IsLeaf)
+        {
+            Narrowing.RequireKept(_shape, member, owner, stored);
+        }
+
         if (!member.IsAutomatic || (stored is null && !_isState && !member.Property!.IsGetNullable))
         {
             return;

@@ -22,7 +22,11 @@ internal static class TypeReview
             ShapeKind.Any => false,
             ShapeKind.Opaque => true,
             ShapeKind.Leaf => Array.Exists(shape.Cases.Parts, static one => one.Shape.Kind != ShapeKind.Leaf),
-            ShapeKind.Collection => false,
+            // Two items of a set may differ only in an ignored field.
+            ShapeKind.Collection => !shape.IsLevel10
+                && Narrowing.Merges(shape)
+                && (shape.Item.Type.IsValueType || Declarations.HashCodeOf(shape.Item.Type) is not null)
+                && shape.Item.InMessages().Exists(static one => one.IsApplicationObject && one.HasFieldsBeside(one.Sent)),
             ShapeKind.Dictionary => shape.Info!.Options.DictionaryKeyPolicy is not null,
             _ when shape.Info!.TypeClassifier is not null => true,
             _ => shape is { IsApplicationObject: true, Type.IsAbstract: false }

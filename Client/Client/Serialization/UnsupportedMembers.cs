@@ -55,6 +55,17 @@ internal sealed class UnsupportedMembers(bool isState)
             .Select(static one => $"{one!.DeclaringTypeName}.{one.Name}")
             .FirstOrDefault();
 
+    private static Loss? FindInKey(Shape dictionary, object key) =>
+        !dictionary.IsLevel10
+        && key switch
+        {
+            double number => !double.IsFinite(number),
+            float number => !float.IsFinite(number),
+            _ => false,
+        }
+            ? new("has a key that is NaN or infinite, which JSON cannot write", "use a finite key")
+            : null;
+
     private Loss? Visit(Shape declared, object? value)
     {
         if (Items.IsUnassigned(value))
@@ -93,7 +104,7 @@ internal sealed class UnsupportedMembers(bool isState)
                 ?.In(one),
             ShapeKind.Dictionary => Items
                 .EntriesOf(value)
-                .Select(one => (Visit(shape.Key!, one.Key) ?? Visit(shape.Item, one.Value))?.In("[]")),
+                .Select(one => (FindInKey(shape, one.Key) ?? Visit(shape.Key!, one.Key) ?? Visit(shape.Item, one.Value))?.In("[]")),
             ShapeKind.Collection => ((IEnumerable)value).Cast<object?>().Select(one => Visit(shape.Item, one)?.In("[]")),
             _ => shape.Cases.Parts.Select(one => Visit(one.Shape, one.Get(value))?.In(one.Step)),
         };

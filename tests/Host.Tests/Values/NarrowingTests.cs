@@ -17,6 +17,21 @@ public sealed class NarrowingTests
     public void A_double_is_read_as_other_programs_write_it(string number, double expected) =>
         Assert.Equal(expected, Read<Box<double>>($$"""{"Value":{{number}}}""").Value);
 
+    [Theory]
+    [InlineData("1e400")]
+    [InlineData("-1.5E400")]
+    [InlineData("1e+400")]
+    public void A_finite_number_does_not_become_an_infinity(string number) =>
+        Assert.Contains("has a number", Assert.Throws<FormatException>(() => Read<Box<double>>($$"""{"Value":{{number}}}""")).Message);
+
+    [Fact]
+    public void Items_that_only_the_initial_comparer_tells_apart_arrive()
+    {
+        var value = new ByReference { All = { new(1, "", 1), new(1, "", 1) } };
+        Assert.Equal(2, Replica.Dequeue<ByReference>(Replica.Enqueue(value)).All.Count);
+        Assert.Equal(2, Reloaded<ByReference, ByReference>(value).All.Count);
+    }
+
     [Fact]
     public void A_large_number_of_another_member_passes() =>
         Assert.Equal(
@@ -68,7 +83,7 @@ public sealed class NarrowingTests
         {
             var json = random.GetString("11111111.,", random.Next(40));
             var expected = Regex.IsMatch(json, "(^|,)1{4}", RegexOptions.ExplicitCapture, TimeSpan.FromMinutes(1));
-            Assert.True(expected == Narrowing.MayHaveLargeNumber(Encoding.UTF8.GetBytes(json), digits: 4), json);
+            Assert.True(expected == Rounding.MayHaveLargeNumber(Encoding.UTF8.GetBytes(json), digits: 4), json);
         }
     }
 
@@ -82,4 +97,9 @@ public sealed class NarrowingTests
     }
 
     public sealed record Mixed(long Id, string Text, double Size);
+
+    public sealed class ByReference
+    {
+        public HashSet<Mixed> All { get; set; } = [with(ReferenceEqualityComparer.Instance)];
+    }
 }

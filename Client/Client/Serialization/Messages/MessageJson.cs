@@ -83,7 +83,7 @@ internal sealed class MessageJson
                 _parts.Exists(static one =>
                     (Narrowing.Merges(one) && (one.Key?.Type != typeof(string) || one.IsSorted)) || Comparers.InitialOf(one).Any()
                 ),
-                _parts.Min(Narrowing.DigitsRoundedBy)
+                _parts.Min(Rounding.DigitsOf)
             );
 
     private JsonTypeInfo ExactReader => field ??= _reading.Exact.GetTypeInfo(Info.Type);
@@ -147,7 +147,7 @@ internal sealed class MessageJson
     /// <param name="findRename">Decides whether an object looks renamed; null for the present rule.</param>
     /// <exception cref="JsonException">It is invalid, looks renamed, or has more than the type can hold.</exception>
     public T? Read<T>(ReadOnlySpan<byte> json, LossLog? log, RenameRule? findRename) =>
-        Limits.MayMerge || (Limits.Digits is { } digits && Narrowing.MayHaveLargeNumber(json, digits))
+        Limits.MayMerge || (Limits.Digits is { } digits && Rounding.MayHaveLargeNumber(json, digits))
             ? ReadAndCount<T>(json, log, findRename)
             : ReadValue<T>(json, log, findRename);
 

@@ -86,10 +86,11 @@ internal struct UnplacedData
                 VisitObject(ref reader, shape!.Layout.FindType(reader));
                 break;
             case (JsonTokenType.StartObject, ShapeKind.Dictionary) or (JsonTokenType.StartArray, ShapeKind.Collection):
+            case (JsonTokenType.StartArray, ShapeKind.Leaf) when _narrowing is not null && Rounding.IsMemory(shape!):
                 VisitItems(ref reader, shape!, isMember: step is not ("" or "[]"));
                 break;
-            case (JsonTokenType.Number or JsonTokenType.String, ShapeKind.Leaf):
-                _narrowing?.RequireNumber(shape!, reader.ValueSpan);
+            case (JsonTokenType.Number or JsonTokenType.String, not null):
+                _narrowing?.RequireNumber(shape!, reader.ValueSpan, isQuoted: reader.TokenType == JsonTokenType.String);
                 break;
             default:
                 reader.Skip();
@@ -119,7 +120,7 @@ internal struct UnplacedData
             }
             else if (key is not null)
             {
-                _narrowing!.RequireNumber(key, reader.ValueSpan);
+                _narrowing!.RequireNumber(key, reader.ValueSpan, isQuoted: true);
             }
         }
 
@@ -132,6 +133,7 @@ internal struct UnplacedData
         var start = (int)reader.TokenStartIndex;
         var isSuspect = shape.Behavior.Views.Length > 0;
         var (found, outer) = (-1, _narrowing?.At);
+        List<string>? keys = null;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             found = layout.Find(ref reader, found + 1);
@@ -147,6 +149,10 @@ internal struct UnplacedData
                 {
                     Add(other);
                 }
+                else if (slot is null && _narrowing is not null)
+                {
+                    (keys ??= []).Add(other);
+                }
             }
 
             _narrowing?.At = new(shape, slot?.Member);
@@ -158,6 +164,11 @@ internal struct UnplacedData
         }
 
         _narrowing?.At = outer!.Value;
+        if (keys is not null)
+        {
+            Narrowing.RequireKeys(shape, keys);
+        }
+
         if (isSuspect)
         {
             (_suspects ??= []).Add((shape, start));

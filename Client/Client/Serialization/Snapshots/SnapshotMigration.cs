@@ -93,6 +93,11 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
         }
 
         var shape = WriteType(json, declared);
+        if (Narrowing is not null && shape.ExtensionData is not null)
+        {
+            Narrowing.RequireKeys(shape, json.EnumerateObject().Select(static one => one.Name));
+        }
+
         foreach (var property in json.EnumerateObject())
         {
             var name = property.Name;
