@@ -110,6 +110,7 @@ public sealed class EditedTypeTests
                 where pair.First.IsEqual
                 let edit = edits[pair.First.Sent.Case].Edit
                 where !LacksEnumNames(pair.First.Sent.Entrance, edits[pair.First.Sent.Case].Type)
+                where !LooksRenamed(pair.Second, edit, edits[pair.First.Sent.Case].Type)
                 let problem = FindProblem(pair.Second, edit)
                 where problem is not null
                 select (pair.First.Sent.Case, $"a build that {edit.Name} {problem}. {pair.Second.Sent.Entrance}: {pair.Second.Said}");
@@ -121,6 +122,13 @@ public sealed class EditedTypeTests
         entrance is Entrance.Reply or Entrance.Answer
         && edited.Container is Container.List or Container.Array or Container.Memory or Container.DictionaryValue or Container.Twice
         && Array.Exists(edited.Members, static one => one.EnumMembers.Contains('Z', StringComparison.Ordinal));
+
+    /// <summary>A message lacks a getter that has thrown. With the data of a dropped member, it looks renamed by the manual's rule.</summary>
+    private static bool LooksRenamed(Outcome outcome, Edit edit, TypeSpec edited) =>
+        edit.Name == "drops a member"
+        && Array.Exists(edited.Members, one =>
+            one.Form.Name == "throwing" && outcome.Refusal?.Contains($".P{one.Id} is new", StringComparison.Ordinal) == true
+        );
 
     private static TypeSpec Change(TypeSpec type, MemberSpec old, MemberSpec edited) =>
         type with
