@@ -1,3 +1,6 @@
+using System.Globalization;
+using System.Text;
+
 namespace Wetware.Raft.Driver;
 
 /// <summary>The state of a group at one moment, as one member knows it.</summary>
@@ -14,4 +17,16 @@ public sealed record RaftStatus(
     ulong CommitIndex,
     ulong AppliedIndex,
     IReadOnlyList<RaftPeerStatus> Members
-);
+)
+{
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder
+            .Append(
+                CultureInfo.InvariantCulture,
+                $"Term = {Term}, Leader = {Leader}, LastIndex = {LastIndex}, CommitIndex = {CommitIndex}, "
+            )
+            .Append(CultureInfo.InvariantCulture, $"AppliedIndex = {AppliedIndex}, Members = [{string.Join(", ", Members)}]");
+        return true;
+    }
+}

@@ -309,7 +309,7 @@ internal sealed class ClusterAdmission : IAdmission
         var own = _mode.GivenSecret is null ? "the automatic secret of its user" : "the secret of its cluster";
         return certificate.IsEmpty
             ? $"it has no secret, and this node needs {own} (an open cluster is closed in two rolls, the first with --open, option Open)"
-            : $"it has another secret than this node, which has {own}";
+            : $"it has another secret than this node, which has {(_mode.GivenSecret is null ? own : "a given one")}; give both the same, as SecretFile or Secret";
     }
 
     /// <summary>Records the certificate that a peer presents, and returns the peer's best known certificate.</summary>

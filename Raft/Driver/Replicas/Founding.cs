@@ -58,7 +58,7 @@ internal sealed class Founding(NodeId self, ReplicaSettings settings, Peers peer
         {
             if (peers.At(address) is not { } peer)
             {
-                return $"a new group needs all its members once, and {address} does not answer to that spelling of its address";
+                return $"a new group needs all its members once, and {address} does not answer; start it, with exactly that spelling of its address";
             }
 
             if (!peers.SharesFounders(peer))

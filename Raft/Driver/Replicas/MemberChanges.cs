@@ -31,7 +31,7 @@ internal sealed class MemberChanges(RawNode node, Peers peers)
 
             return peers.At(address) switch
             {
-                null => $"{address} does not answer to that spelling of its address, and will be added once it does",
+                null => $"{address} does not answer, and will be added once it runs with exactly that spelling of its address",
                 { Group: var group } when peers.IsForeign(group) => $"{address} belongs to another group",
                 _ => $"{address} is still catching up, and will then become a voter",
             };

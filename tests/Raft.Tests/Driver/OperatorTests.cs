@@ -141,6 +141,7 @@ public class OperatorTests
         var status = group.Members[Array.IndexOf(group.Addresses, witness.Leader)].Status;
         Assert.True(status.Term > term && status.LastIndex >= status.CommitIndex && status.CommitIndex >= status.AppliedIndex);
         Assert.Equal(witness.Leader, Assert.Single(status.Members, static one => one.Role == RaftRole.Leader).Address);
+        Assert.Contains("Role = Leader", status.ToString(), StringComparison.Ordinal);
         Assert.True(status.Members.Single(one => one.Address == group.Addresses[first]) is { Role: RaftRole.Voter, Lag: > 0 });
         Assert.Null(group.Members[first].Status.Leader);
 
