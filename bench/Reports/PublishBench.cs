@@ -11,16 +11,16 @@ internal static class PublishBench
     /// <summary>The command lines of the benchmarks that a page can quote, the most important first.</summary>
     private static readonly string[] s_lines =
     [
-        "service --warm-up 60 --rounds 5 --seconds 5 --long-minutes 10",
+        "service --warm-up 60 --rounds 5 --seconds 5",
         "machine --warm-up 10 --rounds 5",
-        "broker ww valkey rabbitmq etcd nats nats-default secure-floor"
+        "broker ww valkey rabbitmq etcd secure-floor"
             + """ --load "publish, 1 in" --load "publish, 64 in flight, 256" --load batches --load "90 % reads, 4" """
             + "--warm-up 10 --rounds 5 --checkpoint artifacts/broker.json",
         "latency ww valkey --rate 1000 --rate 50000 --warm-up 10 --rounds 5",
         "checker",
         "core",
         "grpc --warm-up 10 --rounds 5 --seconds 3",
-        "idle --rounds 5",
+        "idle ww valkey rabbitmq etcd --rounds 5",
         "failover",
         "soak",
         "embed client host",
