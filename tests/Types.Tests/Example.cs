@@ -56,6 +56,11 @@ internal sealed partial record Example(string Case, string Declarations, string 
             "public sealed record P(int X); public sealed class M { public HashSet<P> All { get; init; } = new(ReferenceEqualityComparer.Instance); }",
             "new M { All = { new(1), new(2) } }"
         ),
+        new(
+            "SetterThatCounts",
+            "public sealed class M { private Dictionary<int, int> _all = []; public List<int> All { get { List<int> all = []; foreach (var (k, n) in _all) { for (var i = 0; i < n; i++) { all.Add(k); } } return all; } set { _all = []; value.ForEach(k => _all[k] = _all.GetValueOrDefault(k) + 1); } } }",
+            "new M { All = [1, 1, 2] }"
+        ),
         new("Null", "public sealed record M;", "null!") { Refusal = "M is null" },
         new("NegatedForTheBase", "public record B(int X); public sealed record M(int X) : B(-X);", "new M(3)"),
         new(

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -39,17 +40,23 @@ internal sealed class Narrowing(Shape root, bool roundsFractions)
             : throw Merged([new(owner, member)]);
 
     /// <summary>Like <see cref="RequireAll"/>, after a hand-written setter or constructor has had a member's items.</summary>
+    /// <remarks>A field with fewer entries may still have them all, as a dictionary of groups does. Its getter then shows them.</remarks>
     public static void RequireKept(Shape shape, Member member, object owner, object? read)
     {
+        if (shape.IsLevel10 || read is null || !shape.Of(read.GetType()).HasItems)
+        {
+            return;
+        }
+
+        var kept = member.Field?.GetValue(owner) ?? Declarations.Try(() => member.Get(owner));
         if (
-            !shape.IsLevel10
-            && read is not null
-            && shape.Of(read.GetType()).HasItems
-            && (member.Field?.GetValue(owner) ?? Declarations.Try(() => member.Get(owner))) is { } kept
+            kept is not null
             && Merges(shape.Of(kept.GetType()))
+            && Items.Count(kept) < Items.Count(read)
+            && Declarations.Try(() => member.Get(owner)) is IEnumerable shown
         )
         {
-            _ = RequireAll(shape, member, read, kept);
+            _ = RequireAll(shape, member, read, shown);
         }
     }
 
