@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 
 namespace Wetware.Raft.Driver;
 
@@ -19,14 +18,10 @@ public sealed record RaftStatus(
     IReadOnlyList<RaftPeerStatus> Members
 )
 {
-    private bool PrintMembers(StringBuilder builder)
-    {
-        builder
-            .Append(
-                CultureInfo.InvariantCulture,
-                $"Term = {Term}, Leader = {Leader}, LastIndex = {LastIndex}, CommitIndex = {CommitIndex}, "
-            )
-            .Append(CultureInfo.InvariantCulture, $"AppliedIndex = {AppliedIndex}, Members = [{string.Join(", ", Members)}]");
-        return true;
-    }
+    /// <summary>Returns the status with that of each member.</summary>
+    public override string ToString() =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"RaftStatus {{ Term = {Term}, Leader = {Leader}, LastIndex = {LastIndex}, CommitIndex = {CommitIndex}, AppliedIndex = {AppliedIndex}, Members = [{string.Join(", ", Members)}] }}"
+        );
 }
